@@ -1,0 +1,145 @@
+package io.hereabouts.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.descriptor.DescriptorParser;
+import io.hereabouts.security.AuthenticationResult.Admitted;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that no mistake in one file keeps a revoked password valid, or ends the sessions of other users. */
+class RevocationTest {
+
+    private static final String HASH = PasswordHash.ofSecret("secret");
+    private static final String YAML = """
+            users: {admin: {password: 'HASH', roles: [device]}}
+            password-files: [{path: vehicles, roles: [device]}, {path: signs, roles: [device]}]
+            roles: {device: {publish: [{topics: a}]}}
+            """;
+
+    @TempDir
+    Path directory;
+
+    @AutoClose
+    private AccessControl access;
+
+    private int writes;
+
+    @BeforeEach
+    void open() throws IOException {
+        write("vehicles", "car:HASH bus:HASH");
+        write("signs", "sign:HASH");
+        write("security.yaml", YAML);
+        access = AccessControl.open(
+                new SecuritySettings(directory.resolve("security.yaml"), Duration.ofMillis(10), false),
+                new DescriptorParser(DescriptorLimits.DEFAULT),
+                Clock.systemUTC(),
+                reload -> {});
+    }
+
+    /** Replaces a file with one that is old enough to be read at once. In a password file, spaces separate lines. */
+    private void write(String name, String text) throws IOException {
+        String lines = name.endsWith(".yaml") ? text : text.replace(' ', '\n');
+        Path next = Files.writeString(
+                directory.resolve("next"),
+                lines.replace("HASH", HASH).replace("OTHER", PasswordHash.ofSecret("other")));
+        Files.setLastModifiedTime(next, FileTime.from(Instant.ofEpochSecond(++writes)));
+        Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private AuthenticationResult login(String user) {
+        return access.checkNow(
+                new Credentials("c", Optional.empty(), Optional.of(user), Optional.of("secret".getBytes(UTF_8))));
+    }
+
+    private void awaitLogins(String users) {
+        await().atMost(Duration.ofSeconds(5))
+                .untilAsserted(() -> assertThat(Stream.of("admin", "car", "bus", "van", "sign"))
+                        .filteredOn(user -> login(user) instanceof Admitted)
+                        .containsExactly(users.split(" ", -1)));
+    }
+
+    private void awaitProblem(String text) {
+        await().untilAsserted(() -> assertThat(access.refusal().orElse("")).contains(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"signs, sign:HASH oops, signs line 2", "security.yaml, 'userz: {}', userz"})
+    void shouldRevokeWhileAnotherFileIsInvalid(String file, String text, String problem) throws IOException {
+        write(file, text);
+        awaitProblem(problem);
+
+        write("vehicles", "bus:HASH");
+
+        awaitLogins("admin bus sign");
+        awaitProblem(problem);
+    }
+
+    @Test
+    void shouldRemoveAUserOfTheSecurityFileWhileAPasswordFileIsInvalid() throws IOException {
+        write("signs", "sign:HASH oops");
+        awaitProblem("signs line 2");
+
+        write("security.yaml", YAML.substring(YAML.indexOf("password-files")));
+
+        awaitLogins("car bus sign");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bus:HASH van:HASH oops,      vehicles line 3, admin bus sign",
+        "car:plain bus:HASH,          vehicles line 1, admin bus sign",
+        "car:HASH bus:HASH car:OTHER, twice,           admin bus sign",
+        "car:HASH bus:HASH sign:HASH, who is also in,  admin car bus",
+        "car:HASH admin:OTHER,        who is also in,  admin car sign"
+    })
+    void shouldKeepOnlyTheUndisputedPasswordsOfAFileWithAMistake(String text, String problem, String users)
+            throws IOException {
+        Admission car = ((Admitted) login("car")).admission();
+
+        write("vehicles", text);
+
+        awaitLogins(users);
+        awaitProblem(problem);
+        assertThat(access.aclOfRoles(car)).as("the grants of its session").isPresent();
+    }
+
+    @Test
+    void shouldRevokeThePasswordsOfAMissingFileUntilItReturns() throws IOException {
+        Admission car = ((Admitted) login("car")).admission();
+
+        Files.delete(directory.resolve("vehicles"));
+        awaitLogins("admin sign");
+        awaitProblem("vehicles cannot be read");
+        assertThat(access.aclOfRoles(car)).as("the grants of its session").isPresent();
+
+        write("vehicles", "car:HASH van:HASH");
+        awaitLogins("admin car van sign");
+        assertThat(access.refusal()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheUsersOfAFileWhosePathIsMisspelled() throws IOException {
+        write("security.yaml", YAML.replace("vehicles", "vehciles"));
+
+        awaitProblem("vehciles cannot be read");
+        awaitLogins("admin car bus sign");
+    }
+}
