@@ -204,7 +204,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has refused its security file, so removed users can still connect"
+          summary: "{{ $labels.instance }} has refused its security file or a password file"
           description: Correct the file before the edge restarts. 'hereabouts doctor' shows the problems.
 
       # A single user is refused new persistent sessions at 70 %.

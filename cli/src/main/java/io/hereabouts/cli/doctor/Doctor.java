@@ -251,8 +251,8 @@ final class Doctor {
             List<EdgeSummary> summaries = edges().summaries();
             summaries.stream()
                     .filter(edge -> edge.securityRefusal() != null)
-                    .map(edge -> "edge " + edge.id() + " has refused the security file, keeps the previous users and"
-                            + " grants, and cannot restart: " + edge.securityRefusal())
+                    .map(edge -> "edge " + edge.id() + " has refused the security file or a password file, and cannot"
+                            + " restart: " + edge.securityRefusal())
                     .findFirst()
                     .ifPresent(problem -> checks.add(new Check("security", Check.State.FAILED, problem, 0)));
             summaries.stream()

@@ -53,7 +53,7 @@ async function compareSecurity() {
     } else if (session.secured && open) {
         $('misconfigured').textContent = `Edge ${open.id} has no security file, so it admits everybody. ${remedy}`;
     } else if (refusal) {
-        $('misconfigured').textContent = `The security file is invalid, so its last changes do not apply: ${refusal}`;
+        $('misconfigured').textContent = `The security file is invalid, or one of its password files: ${refusal}`;
     }
 }
 

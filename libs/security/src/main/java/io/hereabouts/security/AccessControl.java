@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates clients and gives them their ACLs, according to the security file. The file is reloaded periodically.
- * While a changed file is invalid, the previous rules stay in force. Thread-safe.
+ * While a changed file is invalid, the previous rules stay in force, but its password files are still reloaded.
+ * Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
 
@@ -125,9 +126,9 @@ public final class AccessControl implements AutoCloseable {
         return new AccessControl(settings, descriptors, clock, MONOTONIC, counter);
     }
 
-    /** Returns why the current version of the security file was refused, or empty if that version is in effect. */
+    /** Returns why the current version of the security file or of a password file is invalid; empty if none is. */
     public Optional<String> refusal() {
-        return file.refusal();
+        return file.refusal().or(() -> file.content().passwordProblems());
     }
 
     /** Returns whether the common name of a client certificate counts as the client's user name. */

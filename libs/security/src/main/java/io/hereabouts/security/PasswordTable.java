@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,18 +39,7 @@ final class PasswordTable {
      */
     static PasswordTable read(Path path) throws IOException {
         List<byte[]> lines = new ArrayList<>();
-        try (var reader = new BufferedReader(new InputStreamReader(Files.newInputStream(path), UTF_8))) {
-            reader.mark(1);
-            if (reader.read() != BYTE_ORDER_MARK) {
-                reader.reset();
-            }
-            int number = 1;
-            for (String line = reader.readLine(); line != null; line = reader.readLine(), number++) {
-                if (!line.isBlank() && !line.startsWith("#")) {
-                    lines.add(parse(line, number));
-                }
-            }
-        }
+        forEachLine(path, (line, number) -> lines.add(parse(line, number)));
         lines.sort(Arrays::compare);
         for (int i = 1; i < lines.size(); i++) {
             String user = userOf(lines.get(i));
@@ -57,6 +48,41 @@ final class PasswordTable {
             }
         }
         return new PasswordTable(lines.toArray(byte[][]::new));
+    }
+
+    /**
+     * Returns the part of this table that a file still has. A user is left out if the file lacks the user's line, or
+     * has another line for the user. The file may be invalid, or too large for the heap.
+     */
+    PasswordTable unchangedIn(Path path) throws IOException {
+        BitSet found = new BitSet();
+        BitSet changed = new BitSet();
+        forEachLine(path, (line, number) -> {
+            String[] fields = line.split(":", 2);
+            String user = fields[0].strip();
+            indexOf(user).ifPresent(index -> {
+                boolean isSame = fields.length == 2 && Arrays.equals(lines[index], encode(user, fields[1].strip()));
+                (isSame ? found : changed).set(index);
+            });
+        });
+        found.andNot(changed);
+        return new PasswordTable(found.stream().mapToObj(index -> lines[index]).toArray(byte[][]::new));
+    }
+
+    /** Passes on each line that is neither blank nor a comment, with its number. */
+    private static void forEachLine(Path path, ObjIntConsumer<String> each) throws IOException {
+        try (var reader = new BufferedReader(new InputStreamReader(Files.newInputStream(path), UTF_8))) {
+            reader.mark(1);
+            if (reader.read() != BYTE_ORDER_MARK) {
+                reader.reset();
+            }
+            int number = 1;
+            for (String line = reader.readLine(); line != null; line = reader.readLine(), number++) {
+                if (!line.isBlank() && !line.startsWith("#")) {
+                    each.accept(line, number);
+                }
+            }
+        }
     }
 
     private static byte[] parse(String line, int number) {
@@ -70,7 +96,11 @@ final class PasswordTable {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("line " + number + ": the password " + e.getMessage(), e);
         }
-        return (fields[0].strip() + ":" + hash).getBytes(UTF_8);
+        return encode(fields[0].strip(), hash);
+    }
+
+    private static byte[] encode(String user, String hash) {
+        return (user + ":" + hash).getBytes(UTF_8);
     }
 
     private static String userOf(byte[] line) {
@@ -86,16 +116,17 @@ final class PasswordTable {
     }
 
     boolean has(String user) {
-        return lineOf(user).isPresent();
+        return indexOf(user).isPresent();
     }
 
     Optional<PasswordHash> hashOf(String user) {
-        return lineOf(user).map(line -> PasswordHash.parse(new String(line, UTF_8).substring(user.length() + 1)));
+        return indexOf(user)
+                .map(index -> PasswordHash.parse(new String(lines[index], UTF_8).substring(user.length() + 1)));
     }
 
-    private Optional<byte[]> lineOf(String user) {
+    private Optional<Integer> indexOf(String user) {
         // No line ends with a colon, so the search always returns an insertion point.
-        int next = -Arrays.binarySearch(lines, (user + ":").getBytes(UTF_8), Arrays::compare) - 1;
-        return next < lines.length && userOf(lines[next]).equals(user) ? Optional.of(lines[next]) : Optional.empty();
+        int next = -Arrays.binarySearch(lines, encode(user, ""), Arrays::compare) - 1;
+        return next < lines.length && userOf(lines[next]).equals(user) ? Optional.of(next) : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.security;
 
+import com.google.common.collect.Sets;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Location;
@@ -7,11 +8,11 @@ import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.TopicFilter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,22 +53,44 @@ record Policy(
         roles = Map.copyOf(roles);
     }
 
-    /** Returns the hash of a user's password, from {@code users} or from a password file. */
+    Policy withPasswordFiles(List<PasswordFiles.Entry> files) {
+        return new Policy(users, files, certificateRoles, anonymousRoles, tokens, sameUser, roles);
+    }
+
+    /** Describes the problems of the password files; empty if they have none. */
+    Optional<String> passwordProblems() {
+        return passwordFiles.stream()
+                .flatMap(file -> file.problem().stream())
+                .reduce((first, next) -> first + "; " + next);
+    }
+
+    /**
+     * Returns the hash of a user's password, from {@code users} or else from a password file. A user who is in two
+     * password files has no password, because either may be the one that was meant to be replaced.
+     */
     Optional<PasswordHash> password(String name) {
         User user = users.get(name);
-        return user != null
-                ? user.password()
-                : passwordFiles.stream()
-                        .flatMap(file -> file.version().passwords().hashOf(name).stream())
-                        .findFirst();
+        if (user != null) {
+            return user.password();
+        }
+        List<PasswordHash> hashes = passwordFiles.stream()
+                .flatMap(file -> file.version().passwords().hashOf(name).stream())
+                .toList();
+        return hashes.size() == 1 ? Optional.of(hashes.getFirst()) : Optional.empty();
     }
 
     private Optional<Set<String>> rolesInPasswordFile(String name) {
         // A user who has moved from a file that is now empty to another file gets the roles of that other file.
+        return rolesOfFiles(file -> file.version().passwords().has(name))
+                .or(() -> rolesOfFiles(file -> file.version().users().has(name)));
+    }
+
+    /** A user who is in several files cannot log in, and its sessions keep the roles of all until that is corrected. */
+    private Optional<Set<String>> rolesOfFiles(Predicate<PasswordFiles.Entry> hasUser) {
         return passwordFiles.stream()
-                .filter(file -> file.version().users().has(name))
-                .max(Comparator.comparing(file -> file.version().passwords().has(name)))
-                .map(PasswordFiles.Entry::roles);
+                .filter(hasUser)
+                .map(PasswordFiles.Entry::roles)
+                .reduce(Sets::union);
     }
 
     /** Builds the ACL of a client with these roles. An undefined role grants nothing. */

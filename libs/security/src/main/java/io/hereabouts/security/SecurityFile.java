@@ -12,7 +12,6 @@ import io.hereabouts.runtime.settings.WatchedFile;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.security.Policy.User;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -44,13 +43,10 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     @Override
-    public boolean isOutdated(Policy policy) throws IOException {
-        for (PasswordFiles.Entry file : policy.passwordFiles()) {
-            if (file.hasChanged()) {
-                return true;
-            }
-        }
-        return false;
+    public Optional<Policy> update(Policy policy) {
+        return passwordFiles
+                .update(policy.passwordFiles(), policy.users().keySet())
+                .map(policy::withPasswordFiles);
     }
 
     @Override
@@ -64,7 +60,9 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     Policy parse(String text) throws InvalidDocumentException {
-        return StrictObject.readYaml(text, "'users' and 'roles'", this::policy);
+        Policy policy = StrictObject.readYaml(text, "'users' and 'roles'", this::policy);
+        passwordFiles.accept(policy.passwordFiles());
+        return policy;
     }
 
     private Policy policy(StrictObject file) {

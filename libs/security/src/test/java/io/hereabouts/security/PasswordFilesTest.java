@@ -98,11 +98,10 @@ class PasswordFilesTest {
     @Test
     void shouldReadOnlyTheFileThatHasChanged() throws Exception {
         Policy before = format.parse(YAML);
-        assertThat(format.isOutdated(before)).isFalse();
+        assertThat(format.update(before)).isEmpty();
 
         write("devices", "bus:HASH\n");
-        assertThat(format.isOutdated(before)).isTrue();
-        Policy after = format.parse(YAML);
+        Policy after = format.update(before).orElseThrow();
 
         assertThat(after.roleNames(login(before, "car"))).isEmpty();
         assertThat(after.passwordFiles().get(1).version())

@@ -30,8 +30,8 @@ class RevocationTest {
     private static final String HASH = PasswordHash.ofSecret("secret");
     private static final String YAML = """
             users: {admin: {password: 'HASH', roles: [device]}}
-            password-files: [{path: vehicles, roles: [device]}, {path: signs, roles: [device]}]
-            roles: {device: {publish: [{topics: a}]}}
+            password-files: [{path: vehicles, roles: [device]}, {path: signs, roles: [sign]}]
+            roles: {device: {publish: [{topics: a}]}, sign: {publish: [{topics: b}]}}
             """;
 
     @TempDir
@@ -113,12 +113,14 @@ class RevocationTest {
     void shouldKeepOnlyTheUndisputedPasswordsOfAFileWithAMistake(String text, String problem, String users)
             throws IOException {
         Admission car = ((Admitted) login("car")).admission();
+        Admission sign = ((Admitted) login("sign")).admission();
 
         write("vehicles", text);
 
         awaitLogins(users);
         awaitProblem(problem);
         assertThat(access.aclOfRoles(car)).as("the grants of its session").isPresent();
+        assertThat(access.aclOfRoles(sign).orElseThrow().hasPublishGrantOn("b")).isTrue();
     }
 
     @Test
@@ -135,11 +137,18 @@ class RevocationTest {
         assertThat(access.refusal()).isEmpty();
     }
 
-    @Test
-    void shouldKeepTheUsersOfAFileWhosePathIsMisspelled() throws IOException {
-        write("security.yaml", YAML.replace("vehicles", "vehciles"));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            vehciles                                  | vehciles cannot be read
+            copy, roles: [sign]}, {path: vehicles     | who is also in
+            vehicles, roles: [sign]}, {path: vehicles | is listed twice
+            """)
+    void shouldRefuseAMistakeInTheListOfFiles(String vehicles, String problem) throws IOException {
+        write("copy", "car:HASH");
 
-        awaitProblem("vehciles cannot be read");
+        write("security.yaml", YAML.replace("vehicles", vehicles));
+
+        awaitProblem(problem);
         awaitLogins("admin car bus sign");
     }
 }

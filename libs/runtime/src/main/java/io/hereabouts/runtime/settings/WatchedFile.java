@@ -37,9 +37,12 @@ public final class WatchedFile<T> implements AutoCloseable {
             return Optional.empty();
         }
 
-        /** Returns whether the file must be parsed again because of a change that only the format can detect. */
-        default boolean isOutdated(T content) throws IOException {
-            return false;
+        /**
+         * Returns the content with the changes of other files that the format reads itself; empty if there are none.
+         * These changes take effect even while the watched file is invalid.
+         */
+        default Optional<T> update(T content) {
+            return Optional.empty();
         }
     }
 
@@ -78,7 +81,10 @@ public final class WatchedFile<T> implements AutoCloseable {
             throw new IllegalStateException(setting + " " + path + ": " + e.getMessage(), e);
         }
         this.timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-" + setting));
-        CriticalThreads.repeat(timer, interval, this::reloadIfChanged);
+        CriticalThreads.repeat(timer, interval, () -> {
+            reloadIfChanged();
+            updateIfChanged();
+        });
     }
 
     /** Returns the parsed content of the last valid version of the file. */
@@ -101,9 +107,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             byte[] file = Files.readAllBytes(path);
             // The included file is read only if the main file is unchanged, because a changed one may no longer include
             // it.
-            if (Arrays.equals(file, seen)
-                    && Arrays.equals(included(content), seenIncluded)
-                    && !format.isOutdated(content)) {
+            if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
                 endRefusal();
                 return;
             }
@@ -113,8 +117,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             content = next;
             endRefusal();
             LOG.info("Reloaded {} {}", setting, path);
-            counter.accept("applied");
-            listeners.forEach(Runnable::run);
+            reportChange();
         } catch (IOException e) {
             refuse("cannot be read: " + e.getMessage() + advice(e));
         } catch (InvalidDocumentException e) {
@@ -123,6 +126,24 @@ public final class WatchedFile<T> implements AutoCloseable {
             LOG.error("Failed to reload {} {}", setting, path, e);
             counter.accept("refused");
         }
+    }
+
+    private void updateIfChanged() {
+        try {
+            format.update(content).ifPresent(next -> {
+                content = next;
+                LOG.info("Reloaded the files that {} {} refers to", setting, path);
+                reportChange();
+            });
+        } catch (RuntimeException e) {
+            LOG.error("Failed to reload the files that {} {} refers to", setting, path, e);
+            counter.accept("refused");
+        }
+    }
+
+    private void reportChange() {
+        counter.accept("applied");
+        listeners.forEach(Runnable::run);
     }
 
     private void refuse(String why) {
