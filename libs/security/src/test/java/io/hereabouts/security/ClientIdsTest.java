@@ -8,13 +8,14 @@ import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.testkit.services.Tokens;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,12 +40,19 @@ class ClientIdsTest {
                 .parse(text);
     }
 
+    /** @param user empty for an anonymous client */
     private boolean allows(String roleNames, String user, String client) throws Exception {
-        Policy policy = parse(ROLES);
-        List<Role> roles = Stream.of(roleNames.split(" "))
-                .flatMap(name -> Stream.ofNullable(policy.roles().get(name)))
-                .toList();
-        return ClientIds.allow(roles, new Identity(client, Optional.of(user).filter(name -> !name.isEmpty())));
+        String roles = "{roles: [" + roleNames.replace(' ', ',') + "]}";
+        String login = user.isEmpty() ? "anonymous: " + roles : "users: {'" + user + "': " + roles + "}";
+        return allows(parse(ROLES + login), user, client);
+    }
+
+    private static boolean allows(Policy policy, String user, String client) {
+        return policy.mayUseClientId(new Admission(
+                new Identity(client, Optional.of(user).filter(name -> !name.isEmpty())),
+                user.isEmpty() ? new Admission.Anonymous() : new Admission.ByCertificate(),
+                Set.of(),
+                Optional.empty()));
     }
 
     @ParameterizedTest
@@ -68,6 +76,44 @@ class ClientIdsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            password-files: []                              | kiosk-1           | false
+            password-files: []                              | van-1             | true
+            password-files: []                              | bob               | false
+            password-files: []                              | bob/camera        | false
+            password-files: []                              | bobby             | true
+            password-files: [{path: vans, roles: [device]}] | van-1             | false
+            password-files: [{path: vans, roles: [device]}] | van-10            | true
+            password-files: [{path: vans, roles: [open]}]   | van-1             | true
+            password-files: [{path: vans, roles: [tagged]}] | a/van-1-van-1.x/7 | false
+            password-files: [{path: vans, roles: [tagged]}] | a/van-1-van-2.x/7 | true
+            password-files: [{path: vans, roles: [tagged]}] | a/                | true
+            certificates: {roles: [device]}                 | van-7             | false
+            certificates: {roles: [device]}                 | ann/laptop        | true
+            certificates: {roles: [open]}                   | van-7             | true
+            JWT                                             | van-7             | false
+            JWT                                             | ann               | true
+            """)
+    void shouldKeepARoleWithoutIdsFromTheIdsThatOtherRolesName(String more, String client, boolean expected)
+            throws Exception {
+        Files.writeString(directory.resolve("vans"), "van-1:" + PasswordHash.ofSecret("s"));
+        Files.setLastModifiedTime(directory.resolve("vans"), FileTime.fromMillis(0));
+        Policy policy = parse(ROLES + """
+                  tagged: {client-ids: ['a/${username}-${username}.x/*']}
+                  any: {client-ids: ['*']}
+                users: {ann: {roles: [open]}, bob: {roles: [device]}, root: {roles: [any]}}
+                """ + (more.equals("JWT") ? jwt() : more));
+
+        assertThat(allows(policy, "ann", client)).isEqualTo(expected);
+        assertThat(allows(policy, "ann", "auto-" + UUID.randomUUID())).isTrue();
+    }
+
+    private String jwt() throws Exception {
+        Files.writeString(directory.resolve("keys.json"), new Tokens().keySet());
+        return "jwt: {issuer: i, audience: a, algorithms: [ES256], jwks-file: keys.json}\n";
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"auto-", "console-", "hereabouts-", "hereabouts-replay-"})
     void shouldAllowRandomIdsToEverybody(String prefix) throws Exception {
         assertThat(allows("kiosk", "ann", prefix + UUID.randomUUID())).isTrue();
@@ -85,7 +131,8 @@ class ClientIdsTest {
             users: {a: {roles: [open]}, c: {roles: [http]}} |
             users: {a: {roles: [device]}, ab: {roles: [device]}, c: {roles: [kiosk]}} |
             certificates: {roles: [device]} |
-            users: {a: {roles: [open]}, b: {roles: [device]}} | user "a" and user "b" may both use the client id "b"
+            users: {a: {roles: [open]}, b: {roles: [device]}} |
+            users: {a: {roles: [open]}, b: {roles: [open]}} | user "a" and user "b" may both use the client id "*"
             users: {a: {roles: [kiosk]}, b: {roles: [kiosk]}} | the client id "kiosk-*"
             users: {a: {roles: [kiosk]}, kiosk-1: {roles: [device]}} | the client id "kiosk-1"
             certificates: {roles: [kiosk]} | <certificate 2>
@@ -105,11 +152,10 @@ class ClientIdsTest {
 
     @Test
     void shouldCompareAnonymousClientsAndTokensToo() throws Exception {
-        Files.writeString(directory.resolve("keys.json"), new Tokens().keySet());
-        String jwt = "jwt: {issuer: i, audience: a, algorithms: [ES256], jwks-file: keys.json}\n";
+        String jwt = jwt();
         String kiosk = "users: {a: {roles: [kiosk]}}\n";
 
-        assertThat(ClientIds.findOverlap(parse(ROLES + kiosk + "anonymous: {roles: [open]}"))
+        assertThat(ClientIds.findOverlap(parse(ROLES + kiosk + "anonymous: {roles: [kiosk]}"))
                         .orElseThrow())
                 .contains("an anonymous client");
         assertThat(ClientIds.findOverlap(parse(ROLES + kiosk + jwt)).orElseThrow())
