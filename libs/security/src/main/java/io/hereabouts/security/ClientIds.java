@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which client ids a user may connect with, by the key {@code client-ids} of its roles. A client id belongs to
- * the first user who has a session with it, so two users who may use the same id can lock each other out. Stateless.
+ * the first user who has a session with it, so two users who may use the same id can lock each other out. A user whose
+ * roles lack the key may use the ids that no role names. Stateless.
  */
 final class ClientIds {
 
@@ -28,8 +29,11 @@ final class ClientIds {
     /** The number of users of each password file that {@link #findOverlap} compares. A file can have a million. */
     private static final int COMPARED_PER_FILE = 1_000;
 
-    /** @param user describes the user in a message, and differs between users */
-    private record Allowed(String user, EntityPattern ids) {}
+    /**
+     * @param user describes the user in a message, and differs between users
+     * @param isNamed false if the user has only those of the ids that no role names
+     */
+    private record Allowed(String user, EntityPattern ids, boolean isNamed) {}
 
     private ClientIds() {}
 
@@ -49,22 +53,55 @@ final class ClientIds {
         return form;
     }
 
-    static boolean allow(List<Role> roles, Identity identity) {
-        return patterns(roles, identity).stream().anyMatch(ids -> ids.matches(identity.client()))
+    /**
+     * Returns whether a user with these roles may use the client id. If the roles lack {@code client-ids}, this takes
+     * time in proportion to the number of such entries in the policy.
+     */
+    static boolean allow(Policy policy, List<Role> roles, Identity identity) {
+        List<EntityPatternForm> forms = formsOf(roles);
+        return (forms.isEmpty() ? !isNamed(policy, identity) : matches(forms, identity))
                 || RANDOM.matcher(identity.client()).matches()
                 || ConsoleClientIds.matches(identity.client());
     }
 
-    /** A role without the key does not lift the limit of another role, so adding a role cannot open all ids. */
-    private static List<EntityPattern> patterns(List<Role> roles, Identity identity) {
-        List<EntityPatternForm> forms =
-                roles.stream().flatMap(role -> role.clientIds().stream()).toList();
-        return forms.isEmpty() ? List.of(ANY) : EntityPatternForm.fill(forms, identity);
+    /** A role without the key does not lift the limit of another role, so adding a role cannot open more ids. */
+    private static List<EntityPatternForm> formsOf(List<Role> roles) {
+        return roles.stream().flatMap(role -> role.clientIds().stream()).toList();
+    }
+
+    private static boolean matches(List<EntityPatternForm> forms, Identity identity) {
+        return EntityPatternForm.fill(forms, identity).stream().anyMatch(ids -> ids.matches(identity.client()));
+    }
+
+    /** Returns whether a role gives the client id to other users. */
+    private static boolean isNamed(Policy policy, Identity identity) {
+        return policy.roles().entrySet().stream()
+                .anyMatch(role -> role.getValue().clientIds().stream()
+                        .anyMatch(form -> names(policy, role.getKey(), form, identity)));
+    }
+
+    private static boolean names(Policy policy, String role, EntityPatternForm form, Identity identity) {
+        String client = identity.client();
+        if (form.template().variables().isEmpty()) {
+            // The entry '*' allows every id, but names none.
+            return !form.template().toString().isEmpty() && matches(List.of(form), identity);
+        }
+        Optional<String> owner = form.onlyValueFor(client);
+        return owner.isPresent()
+                && !owner.equals(identity.user())
+                && matches(List.of(form), new Identity(client, owner))
+                && policy.mayHaveRole(owner.get(), role);
     }
 
     /** Describes two users who may use the same client id; empty if there are none. */
     static Optional<String> findOverlap(Policy policy) {
         List<Allowed> all = allowedIds(policy);
+        return findOverlap(all.stream().filter(Allowed::isNamed))
+                .or(() -> findOverlap(all.stream().filter(each -> each.ids().equals(ANY))));
+    }
+
+    private static Optional<String> findOverlap(Stream<Allowed> compared) {
+        List<Allowed> all = new ArrayList<>(compared.toList());
         // In this order, the patterns that a pattern covers follow it directly.
         all.sort(Comparator.comparing((Allowed each) -> each.ids().text())
                 .thenComparing(each -> !each.ids().prefix())
@@ -99,20 +136,12 @@ final class ClientIds {
             policy.certificateRoles()
                     .ifPresent(roles -> all.addAll(ofUser(policy, "<certificate " + number + ">", roles)));
             policy.tokens()
-                    .ifPresent(tokens -> rolesOfTokens(policy)
+                    .ifPresent(tokens -> policy.roles().keySet().stream()
+                            .filter(policy::isRoleOfTokens)
                             .forEach(role ->
                                     all.addAll(ofUser(policy, "<token " + number + ">", tokens.roles(Set.of(role))))));
         }
         return all;
-    }
-
-    /** A token can name any role, but a role that has client ids and a listed user is probably meant for that user. */
-    private static Stream<String> rolesOfTokens(Policy policy) {
-        return policy.roles().entrySet().stream()
-                .filter(role -> role.getValue().clientIds().isEmpty()
-                        || policy.users().values().stream()
-                                .noneMatch(user -> user.roles().contains(role.getKey())))
-                .map(role -> role.getKey());
     }
 
     /** @param name empty for anonymous clients */
@@ -125,8 +154,11 @@ final class ClientIds {
             return List.of();
         }
         String user = name.isEmpty() ? "an anonymous client" : "user " + Audit.quoted(name);
-        return patterns(roles, new Identity("", Optional.of(name))).stream()
-                .map(ids -> new Allowed(user, ids))
-                .toList();
+        List<EntityPatternForm> forms = formsOf(roles);
+        return forms.isEmpty()
+                ? List.of(new Allowed(user, ANY, /* isNamed= */ false))
+                : EntityPatternForm.fill(forms, new Identity("", Optional.of(name))).stream()
+                        .map(ids -> new Allowed(user, ids, /* isNamed= */ true))
+                        .toList();
     }
 }

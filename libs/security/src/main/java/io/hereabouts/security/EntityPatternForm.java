@@ -3,6 +3,7 @@ package io.hereabouts.security;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.text.Template;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An {@link EntityPattern} as it is written in the security file, before its variables are filled in. A {@code *} in
@@ -36,5 +37,29 @@ record EntityPatternForm(Template template, boolean prefix) {
                                 .map(text -> new EntityPattern(text, form.prefix))
                                 .stream())
                 .toList();
+    }
+
+    /**
+     * Returns the only user name with which this pattern could match an id; empty if there is none. The caller has to
+     * test whether it does match. The pattern must contain <code>${username}</code>, and no other variable.
+     */
+    Optional<String> onlyValueFor(String id) {
+        String variable = "${username}";
+        int begin = template.toString().indexOf(variable);
+        if (begin >= id.length()) {
+            return Optional.empty();
+        }
+        // A value has no slash, so the text up to the next slash determines its length.
+        String written = upToSlash(template.toString(), begin);
+        String given = upToSlash(id, begin);
+        int literal = written.replace(variable, "").length();
+        int occurrences = (written.length() - literal) / variable.length();
+        int length = (given.length() - literal) / occurrences;
+        return length > 0 ? Optional.of(given.substring(0, length)) : Optional.empty();
+    }
+
+    private static String upToSlash(String text, int begin) {
+        int slash = text.indexOf('/', begin);
+        return text.substring(begin, slash < 0 ? text.length() : slash);
     }
 }

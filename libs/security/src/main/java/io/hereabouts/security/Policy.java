@@ -121,6 +121,33 @@ record Policy(
         };
     }
 
+    /** Returns whether a user name can be expected to log in with a role. A token can have any user name. */
+    boolean mayHaveRole(String user, String role) {
+        User listed = users.get(user);
+        return isRoleOfTokens(role)
+                || (listed != null
+                        ? listed.roles().contains(role)
+                        : Stream.concat(certificateRoles.stream(), rolesInPasswordFile(user).stream())
+                                .anyMatch(names -> names.contains(role)));
+    }
+
+    /**
+     * Returns whether a role is meant for tokens. A token can name any role, but a role that has client ids and listed
+     * users is taken to be meant for those users, unless every token gets it.
+     */
+    boolean isRoleOfTokens(String name) {
+        Role role = roles.get(name);
+        if (tokens.isEmpty() || role == null) {
+            return false;
+        }
+        return role.clientIds().isEmpty()
+                || tokens.get().roles(Set.of()).contains(name)
+                || Stream.concat(
+                                users.values().stream().map(User::roles),
+                                passwordFiles.stream().map(PasswordFiles.Entry::roles))
+                        .noneMatch(names -> names.contains(name));
+    }
+
     private Stream<Role> rolesOf(Admission admission) {
         return roleNames(admission).orElse(Set.of()).stream().flatMap(name -> Stream.ofNullable(roles.get(name)));
     }
@@ -131,7 +158,7 @@ record Policy(
     }
 
     boolean mayUseClientId(Admission admission) {
-        return ClientIds.allow(rolesOf(admission).toList(), admission.identity());
+        return ClientIds.allow(this, rolesOf(admission).toList(), admission.identity());
     }
 
     RateLimit rateLimit(Admission admission) {

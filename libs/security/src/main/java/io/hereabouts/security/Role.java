@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * A role as the security file defines it, before the variables in its grants are filled in for a client. Immutable.
  *
- * @param clientIds the client ids that users with this role may connect with; empty if the role sets no limit
+ * @param clientIds the client ids that users with this role may connect with; empty if the role names none
  * @param relays whether clients with this role may connect as field edges
  * @param readable the entities to which {@code read-state} and {@code read-history} are limited; empty for no limit
  */

@@ -91,8 +91,9 @@ class ClientIdsTest {
             certificates: {roles: [device]}                 | van-7             | false
             certificates: {roles: [device]}                 | ann/laptop        | true
             certificates: {roles: [open]}                   | van-7             | true
-            JWT                                             | van-7             | false
-            JWT                                             | ann               | true
+            JWT                                             | a/van-7-van-7.x/  | false
+            JWT                                             | a/ann-ann.x/      | true
+            JWT                                             | backend-1         | true
             """)
     void shouldKeepARoleWithoutIdsFromTheIdsThatOtherRolesName(String more, String client, boolean expected)
             throws Exception {

@@ -194,7 +194,7 @@ public final class Connections implements AutoCloseable {
             throw new DeniedException(
                     "client_id",
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-                    "the client id is not among the 'client-ids' of the user's roles");
+                    "the client id is not among the 'client-ids' of the user's roles, or belongs to another role");
         }
         if (client.isFieldEdge()) {
             checkFieldEdge(client);
