@@ -101,7 +101,7 @@ final class BruteForceOracle {
         return switch (stage.match()) {
             case ANY -> each.contains(true);
             case ALL -> each.contains(true) && !each.contains(false);
-            case NONE -> !each.contains(true);
+            case NONE -> !each.contains(true) && !references.stream().allMatch(Geometry::isEmpty);
         };
     }
 

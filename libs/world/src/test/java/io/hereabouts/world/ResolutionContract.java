@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.testkit.fuzz.HostileGeometries;
 import io.hereabouts.world.UnresolvableException.Reason;
 import java.time.Duration;
@@ -246,7 +249,52 @@ public abstract class ResolutionContract extends WorldFixture {
         assertThat(resolve(String.format(stages, ",\"where\":{\"relation\":\"disjoint\"}")))
                 .isEmpty();
         assertThat(resolve(String.format(stages, ",\"match\":\"all\""))).isEmpty();
-        assertThat(resolve(String.format(stages, ",\"match\":\"none\""))).containsExactly("border", "outside");
+        assertThat(resolve(String.format(stages, ",\"match\":\"none\""))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+                    "references": ["gone"], "match": "none"
+                    "references": ["gone", "zone"], "match": "none"
+                    "references": ["gone", "zone"], "match": "all"
+                    "references": ["bus", "zone"], "match": "none"
+                    "from": [0], "match": "none"
+                    """)
+    void shouldNotSelectMoreWhenAReferenceIsMissing(String members) throws Exception {
+        smallTown();
+        put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
+        String stages = """
+                {"stages": [{"categories": ["bus"]}, {%s, "categories": ["kiosk"]}], "select": [1]}""";
+        NeighborhoodDescriptor descriptor = PARSER.parse(stages.formatted(members));
+
+        assertThat(world.resolve(descriptor, UnknownReferences.LEAVE_OUT).selected())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldNotSelectMoreWhenAMovingReferenceHasNoPosition() throws Exception {
+        smallTown();
+        put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
+        NeighborhoodDescriptor descriptor = PARSER.parse("""
+                {"stages": [{"references": ["bus"], "categories": ["kiosk"], "match": "none"}]}""");
+
+        assertThat(world.resolve(descriptor, UnknownReferences.REFUSE, id -> Optional.empty())
+                        .selected())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldGiveAMovingStageNoAreaWhenAReferenceIsMissing() throws Exception {
+        smallTown();
+        NeighborhoodDescriptor descriptor = PARSER.parse("""
+                {"stages": [
+                  {"references": ["gone", "zone"], "categories": ["kiosk"], "match": "none", "moving": true}]}""");
+        Stage stage = descriptor.stages().getFirst();
+
+        Resolution resolution = world.resolve(descriptor, UnknownReferences.LEAVE_OUT);
+
+        var area = new StageArea(stage.where(), stage.match(), resolution.movingReferences());
+        assertThat(area.covers(new Location(5, 5), WorkBudget.forOneLocation())).isFalse();
     }
 
     @Test

@@ -90,6 +90,13 @@ class MembershipExplainerTest {
     }
 
     @Test
+    void shouldNameTheMissingReferenceOfAStageThatNeedsAllOfThem() throws Exception {
+        assertThat(of("detector/12", "{'references': ['road/2', 'gone'], 'categories': ['detector'], 'match': 'none'}"))
+                .isEqualTo(no("stage 0 is empty: the world model has no geometry for gone, and \"match\": \"none\""
+                        + " needs every reference"));
+    }
+
+    @Test
     void shouldSayHowIntersectingGeometriesLie() throws Exception {
         assertThat(of("road/1", "{'references': ['zone/1'], 'categories': ['road'], 'where': {'relation': 'within'}}"))
                 .isEqualTo(no("road/1 crosses the reference of stage 0 (zone/1); it must be within it"));

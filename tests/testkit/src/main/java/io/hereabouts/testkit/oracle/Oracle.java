@@ -203,7 +203,7 @@ public final class Oracle {
         return switch (match) {
             case ANY -> yes > 0;
             case ALL -> yes > 0 && yes == references.size();
-            case NONE -> yes == 0;
+            case NONE -> yes == 0 && !references.stream().allMatch(Geometry::isEmpty);
         };
     }
 
