@@ -4,11 +4,13 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Reference;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.world.UnresolvableException.Reason;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +60,8 @@ public final class NeighborhoodSearch {
         List<List<EntityId>> found = new ArrayList<>();
         List<Footprint.Reach> reaches = new ArrayList<>();
         Set<EntityId> unknown = new HashSet<>();
+        Set<EntityId> withoutPosition = new HashSet<>();
+        BitSet lacksReference = new BitSet();
         Map<EntityId, Optional<Location>> placed = new HashMap<>();
         List<Geometry> movingReferences = List.of();
         List<CategoryWarning> filterWarnings = new ArrayList<>();
@@ -83,7 +87,7 @@ public final class NeighborhoodSearch {
                                         Reason.MOVING_REFERENCE, index, id, none.advice()));
                     } else {
                         moving.add(id);
-                        position.map(Location::point).ifPresent(geometries::add);
+                        position.map(Location::point).ifPresentOrElse(geometries::add, () -> withoutPosition.add(id));
                     }
                 }
             }
@@ -97,17 +101,24 @@ public final class NeighborhoodSearch {
                 excluded = new HashSet<>(references);
                 excluded.addAll(moving);
             }
+            lacksReference.set(
+                    index,
+                    stage.from().stream().anyMatch(lacksReference::get)
+                            || stage.named().stream()
+                                    .anyMatch(id -> unknown.contains(id) || withoutPosition.contains(id)));
+            // With ALL and NONE, each reference narrows the stage, so leaving one out would widen it.
+            boolean isIncomplete = stage.match() != Quantifier.ANY && lacksReference.get(index);
             StageSearch search;
             if (stage.moving()) {
                 references.stream().sorted().map(held::of).forEach(geometries::add);
-                movingReferences = geometries;
+                movingReferences = isIncomplete ? List.of() : geometries;
                 search = new StageSearch(stage, List.of(), excluded, deadline);
                 found.add(search.allBut(excluded, world));
                 reaches.add(new Footprint.Reach(stage.categories(), true, List.of()));
             } else {
                 references.forEach(id -> geometries.add(held.of(id)));
 
-                search = new StageSearch(stage, geometries, excluded, deadline);
+                search = new StageSearch(stage, isIncomplete ? List.of() : geometries, excluded, deadline);
                 try {
                     found.add(isReferredTo(index) ? search.find(world, hold) : search.findIds(world));
                 } catch (TooComplexException e) {

@@ -4,7 +4,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.geometry.NearBoxes;
 import io.hereabouts.model.geometry.PreparedStage;
-import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.schemas.expression.EntityFilter;
 import java.util.ArrayList;
@@ -43,9 +42,9 @@ final class StageSearch {
         this.stage = stage;
         this.filter = stage.filter() == null ? null : EntityFilter.compile(stage.filter());
         this.missingProperties = new MissingProperties(filter == null ? Set.of() : filter.propertiesRead());
-        // A stage without a spatial condition uses NONE, which is true for every candidate if there are no references.
-        this.prepared =
-                new PreparedStage(stage.where(), stage.isSpatial() ? stage.match() : Quantifier.NONE, references);
+        this.prepared = stage.isSpatial()
+                ? new PreparedStage(stage.where(), stage.match(), references)
+                : PreparedStage.everywhere();
         this.excluded = excluded;
         this.deadline = deadline;
     }

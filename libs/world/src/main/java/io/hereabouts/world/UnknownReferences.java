@@ -5,8 +5,8 @@ public enum UnknownReferences {
     /** The resolution fails. This is used for new subscriptions, so that the subscriber learns of the mistake. */
     REFUSE,
     /**
-     * The reference is ignored. This is used for active neighborhoods, whose reference may have been deleted or changed
-     * since the first resolution.
+     * The reference is left out, and a stage with ALL or NONE that depends on it is empty. This is used for active
+     * neighborhoods, whose reference may have been deleted or changed since the first resolution.
      */
     LEAVE_OUT
 }

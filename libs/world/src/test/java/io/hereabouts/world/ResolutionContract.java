@@ -259,12 +259,14 @@ public abstract class ResolutionContract extends WorldFixture {
                     "references": ["gone", "zone"], "match": "all"
                     "references": ["bus", "zone"], "match": "none"
                     "from": [0], "match": "none"
+                    "from": [1], "match": "none"
                     """)
     void shouldNotSelectMoreWhenAReferenceIsMissing(String members) throws Exception {
         smallTown();
         put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
         String stages = """
-                {"stages": [{"categories": ["bus"]}, {%s, "categories": ["kiosk"]}], "select": [1]}""";
+                {"stages": [{"categories": ["bus"]}, {"references": ["gone", "zone"], "categories": ["road"]},
+                            {%s, "categories": ["kiosk"]}], "select": [2]}""";
         NeighborhoodDescriptor descriptor = PARSER.parse(stages.formatted(members));
 
         assertThat(world.resolve(descriptor, UnknownReferences.LEAVE_OUT).selected())
@@ -276,7 +278,7 @@ public abstract class ResolutionContract extends WorldFixture {
         smallTown();
         put("bus", "bus", "GEOMETRYCOLLECTION EMPTY");
         NeighborhoodDescriptor descriptor = PARSER.parse("""
-                {"stages": [{"references": ["bus"], "categories": ["kiosk"], "match": "none"}]}""");
+                {"stages": [{"references": ["bus", "zone"], "categories": ["kiosk"], "match": "none"}]}""");
 
         assertThat(world.resolve(descriptor, UnknownReferences.REFUSE, id -> Optional.empty())
                         .selected())

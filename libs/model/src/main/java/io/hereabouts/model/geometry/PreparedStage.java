@@ -31,18 +31,32 @@ public final class PreparedStage {
     private boolean hasSeveralBoxes;
 
     /**
-     * Prepares a stage's condition, and indexes its references.
+     * Prepares a stage's condition, and indexes its references. Without references, the stage selects nothing. So does
+     * NONE if no reference has a geometry. By pure logic, ALL and NONE would select every candidate, so deleting
+     * entities could widen a grant.
      *
      * @param references valid geometries that are cut at the antimeridian, or EMPTY
      */
     public PreparedStage(Condition where, Quantifier match, List<Geometry> references) {
+        boolean selectsNothing =
+                match == Quantifier.NONE ? references.stream().allMatch(Geometry::isEmpty) : references.isEmpty();
+        this(where, selectsNothing ? Quantifier.ANY : match);
+        if (!selectsNothing) {
+            references.forEach(this::add);
+        }
+        referencesByBox.build();
+    }
+
+    private PreparedStage(Condition where, Quantifier match) {
         this.where = where;
         this.locality = Locality.of(where);
-        // Without references, ALL selects nothing, like ANY. By pure logic it would select the whole category.
-        this.match = match == Quantifier.ALL && references.isEmpty() ? Quantifier.ANY : match;
-        this.decisive = this.match != Quantifier.ALL;
-        references.forEach(this::add);
-        referencesByBox.build();
+        this.match = match;
+        this.decisive = match != Quantifier.ALL;
+    }
+
+    /** Returns a stage without a spatial condition, which holds for every candidate. */
+    public static PreparedStage everywhere() {
+        return new PreparedStage(Condition.INTERSECTS, Quantifier.NONE);
     }
 
     private void add(Geometry geometry) {

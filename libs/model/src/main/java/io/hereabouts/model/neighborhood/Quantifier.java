@@ -9,7 +9,7 @@ public enum Quantifier {
     ANY("any"),
     /** The condition must be true for every reference, and there must be at least one reference. */
     ALL("all"),
-    /** The condition must be false for every reference (an anti-join). With no references, every candidate passes. */
+    /** The condition must be false for every reference (an anti-join), and at least one must have a geometry. */
     NONE("none");
 
     private final String word;

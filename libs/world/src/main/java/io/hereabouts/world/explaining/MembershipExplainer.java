@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,15 +148,44 @@ public final class MembershipExplainer {
 
     private Finding compare(int index, String subject, Geometry geometry, List<Comparison.Target> references)
             throws UnresolvableException, WorldUnavailableException {
+        Optional<String> incomplete = whyIncomplete(index);
+        if (incomplete.isPresent()) {
+            return new Finding(false, "stage " + index + " is empty: " + incomplete.get());
+        }
         if (!references.isEmpty()) {
             return new Comparison(index, stage(index), references, budget).of(subject, geometry);
         }
-        return stage(index).match() == Quantifier.NONE
-                ? new Finding(true, "stage " + index + " has no reference that could rule out " + subject)
-                : new Finding(
-                        false,
-                        "stage " + index + " has no reference to compare " + subject + " with, because "
-                                + whyNoReferences(index));
+        return new Finding(
+                false,
+                "stage " + index + " has no reference to compare " + subject + " with, because "
+                        + whyNoReferences(index));
+    }
+
+    /** Names the listed references without which a stage is empty; empty if the stage lacks none that it needs. */
+    private Optional<String> whyIncomplete(int index) throws UnresolvableException, WorldUnavailableException {
+        Stage stage = stage(index);
+        if (stage.match() == Quantifier.ANY) {
+            return Optional.empty();
+        }
+        Set<Integer> sources = new HashSet<>(Set.of(index));
+        Set<EntityId> missing = new TreeSet<>();
+        for (int earlier = index; earlier >= 0; earlier--) {
+            if (sources.contains(earlier)) {
+                sources.addAll(stage(earlier).from());
+                missing.addAll(stage(earlier).named());
+            }
+        }
+        List<PhysicalEntity> found = new ArrayList<>();
+        world.entities(List.copyOf(missing), found::add);
+        for (PhysicalEntity entity : found) {
+            if (entity.hasGeometry() || positions.of(entity.id()).isPresent()) {
+                missing.remove(entity.id());
+            }
+        }
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the world model has no geometry for " + list(missing) + ", and \"match\": \""
+                        + stage.match().word() + "\" needs every reference");
     }
 
     /**
@@ -175,9 +205,11 @@ public final class MembershipExplainer {
         if (unknown.size() == empty.categories().size()) {
             return prefix + unknown.get(0).warning().text();
         }
-        if (empty.isSpatial()
-                && empty.match() != Quantifier.NONE
-                && references(earlier).isEmpty()) {
+        Optional<String> incomplete = whyIncomplete(earlier);
+        if (incomplete.isPresent()) {
+            return prefix + incomplete.get();
+        }
+        if (empty.isSpatial() && references(earlier).isEmpty()) {
             return prefix + whyNoReferences(earlier);
         }
         List<String> tests = new ArrayList<>();
