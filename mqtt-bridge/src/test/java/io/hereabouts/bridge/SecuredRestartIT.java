@@ -54,12 +54,8 @@ class SecuredRestartIT {
         }
     }
 
-    /**
-     * Connects a client and asserts that it gets a new session, without subscriptions or queued messages.
-     *
-     * @param lost the expected values of {@code messages-lost} in the first message of the new session
-     */
-    private void assertNewSession(Edge edge, String clientId, String user, String... lost) {
+    /** Connects a client and asserts that it gets a new session, without subscriptions or queued messages. */
+    private void assertNewSession(Edge edge, String clientId, String user) {
         MqttTestClient client = secured.client(edge, clientId, user);
         assertThat(client.resumeSession(600)).isFalse();
         publish(edge, "own/" + clientId, "to nobody");
@@ -67,7 +63,7 @@ class SecuredRestartIT {
         publish(edge, "own/" + clientId, "new");
         await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("new"));
         assertThat(MqttPackets.propertyValues(client.received().element(), "messages-lost"))
-                .containsExactly(lost);
+                .isEmpty();
         client.endSession();
     }
 
@@ -127,18 +123,63 @@ class SecuredRestartIT {
     }
 
     @Test
-    void shouldEndTheSessionThatWasUsedWithoutAuthorizationMeanwhile() {
+    void shouldEndTheSessionOfAUserAtAnEdgeWithoutASecurityFile() {
         leaveSession(secured.edge, "open", "alice");
-        try (Edge open = secured.edge("open")) {
-            MqttTestClient anybody = MqttTestClient.create(open.port(), "open");
-            assertThat(anybody.resumeSession(600)).as("it is a user's").isFalse();
+        try (Edge open = secured.edge("open");
+                MqttTestClient anybody = MqttTestClient.create(open.port(), "open")) {
+            assertThat(anybody.resumeSession(600)).isFalse();
             assertLogged("open", ".*: the session began with a security file, and this edge has none");
-            anybody.subscribe("traffic/#", QOS_1);
-            anybody.disconnect();
-            publish(open, "traffic/x", "not for alice");
-
-            assertNewSession(secured.edge, "open", "alice", "1");
         }
-        assertLogged("open", "(at least )?1 queued message: the session began without a security file");
+    }
+
+    @Test
+    void shouldGiveASessionToItsFirstLoginWhenASecurityFileIsAdded() {
+        try (Edge open = secured.edge("restarted")) {
+            try (MqttTestClient van = MqttTestClient.create(open.port(), "van").startSession(600)) {
+                van.subscribe("own/van", QOS_1);
+                van.subscribe("traffic/#", QOS_1);
+            }
+            publish(open, "traffic/x", "not for alice");
+            publish(open, "own/van", "before");
+        }
+
+        try (Edge second = secured.another("restarted")) {
+            publish(second, "traffic/x", "not for alice either");
+            publish(second, "own/van", "between");
+            MqttTestClient van = secured.client(second, "van", "alice");
+            assertThat(van.resumeSession(600)).isTrue();
+            publish(second, "traffic/x", "still not for alice");
+            publish(second, "own/van", "after");
+
+            await().untilAsserted(() -> assertThat(van.payloads()).containsExactly("before", "between", "after"));
+            await().untilAsserted(() -> assertThat(audit.lines()).anyMatch(line -> line.contains("traffic/#")));
+            van.disconnect();
+            assertThat(secured.client(second, "van", "bob").tryConnect()).isEqualTo(0x87);
+            publish(second, "own/van", "waits");
+        }
+
+        try (Edge third = secured.another("restarted")) {
+            assertThat(secured.client(third, "van", "bob").tryConnect()).isEqualTo(0x87);
+            MqttTestClient van = secured.client(third, "van", "alice");
+            assertThat(van.resumeSession(0)).isTrue();
+            await().untilAsserted(() -> assertThat(van.payloads()).contains("waits"));
+        }
+    }
+
+    @Test
+    void shouldAuthorizeTheNeighborhoodsOfASessionThatComesFromAnEdgeWithoutASecurityFile() {
+        try (Edge open = secured.edge("open")) {
+            try (MqttTestClient near = MqttTestClient.create(open.port(), "near").startSession(600)) {
+                near.subscribe("traffic/#", QOS_1, "neighborhood", SecuredStack.ZONE);
+                near.subscribe("traffic/#", QOS_1);
+            }
+            publish(open, "traffic/x", "elsewhere", "entity", "road/1");
+            publish(open, "traffic/x", "in the zone", "entity", "road/7");
+
+            MqttTestClient near = secured.client(secured.edge, "near", "watcher");
+
+            assertThat(near.resumeSession(0)).isTrue();
+            await().untilAsserted(() -> assertThat(near.payloads()).containsExactly("in the zone"));
+        }
     }
 }

@@ -353,6 +353,23 @@ class HandOverSimulationTest {
         assertNothingIsLeftBehind();
     }
 
+    @Test
+    void shouldChargeASessionThatHadNoUserToItsFirstLogin() {
+        start(1);
+        clients.clear();
+        SimulatedClient open =
+                new SimulatedClient("c", kafka, random, () -> SimulatedClient.request("c", false, 3_600, null));
+        queueWhileOffline(connectAndSubscribe(open, "topic"), 100);
+        clients.clear();
+
+        SimulatedClient login = connectAndSubscribe(SimulatedClient.authenticated("c", kafka, random), "topic");
+        runFor(10_000);
+
+        assertThat(login.received).hasSize(100);
+        var memory = edges.get(0).table.memory();
+        assertThat(memory.usedBy("c")).isEqualTo(memory.used());
+    }
+
     /** The security file allows every will that has no admission, so no adoption may lose the admission. */
     @ParameterizedTest
     @ValueSource(longs = {0, 3_600})
