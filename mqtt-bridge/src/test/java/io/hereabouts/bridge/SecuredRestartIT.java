@@ -169,7 +169,8 @@ class SecuredRestartIT {
     @Test
     void shouldAuthorizeTheNeighborhoodsOfASessionThatComesFromAnEdgeWithoutASecurityFile() {
         try (Edge open = secured.edge("open")) {
-            try (MqttTestClient near = MqttTestClient.create(open.port(), "near").startSession(600)) {
+            try (MqttTestClient near =
+                    MqttTestClient.create(open.port(), "near").startSession(600)) {
                 near.subscribe("traffic/#", QOS_1, "neighborhood", SecuredStack.ZONE);
                 near.subscribe("traffic/#", QOS_1);
             }

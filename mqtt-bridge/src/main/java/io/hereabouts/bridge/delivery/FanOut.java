@@ -155,7 +155,7 @@ public final class FanOut {
                         Recipients.of(subscription, qosFor(subscription.client(), message)), List.of(subscription)));
             } else {
                 overlapping
-                        .computeIfAbsent(subscription.client(), client -> new Recipients(hasUser(client)))
+                        .computeIfAbsent(subscription.client(), client -> new Recipients(needsCauses(client)))
                         .matched(subscription);
             }
         }
@@ -164,7 +164,7 @@ public final class FanOut {
             if (!isLocal(subscription, publication) && matcher.passesContentFilter(subscription, message)) {
 
                 overlapping
-                        .computeIfAbsent(subscription.client(), client -> new Recipients(hasUser(client)))
+                        .computeIfAbsent(subscription.client(), client -> new Recipients(needsCauses(client)))
                         .detected(event);
             }
         }
@@ -180,7 +180,7 @@ public final class FanOut {
             Subscription subscription = each.subscription();
             var exit = new Exit(subscription.client(), Objects.requireNonNull(each.gone()));
             if (matcher.passesContentFilter(subscription, request.about(exit.gone))) {
-                byExit.computeIfAbsent(exit, first -> new Recipients(hasUser(first.client)))
+                byExit.computeIfAbsent(exit, first -> new Recipients(needsCauses(first.client)))
                         .detected(each);
             }
         }
@@ -194,14 +194,13 @@ public final class FanOut {
     }
 
     private Recipient withCauses(Recipient recipient, List<Subscription> matched) {
-        return (matched.size() > 1 || matched.get(0).isConstrained()) && hasUser(recipient.client())
+        return (matched.size() > 1 || matched.get(0).isConstrained()) && needsCauses(recipient.client())
                 ? recipient.causedBy(matched.stream().map(Cause::of).toList())
                 : recipient;
     }
 
-    /** Returns false for a session that began without a security file. Its copies are never authorized. */
-    private boolean hasUser(String client) {
-        return sessions.userOf(client) != null;
+    private boolean needsCauses(String client) {
+        return sessions.of(client).needsAuthorization();
     }
 
     public CopyAuthorizer newAuthorizer() {

@@ -33,7 +33,15 @@ final class LongestQueues {
     void update(Outbox outbox) {
         int length = outbox.waiting.size();
         int ignoredBits = Math.max(0, Integer.SIZE - Integer.numberOfLeadingZeros(length) - SIGNIFICANT_BITS);
-        int rounded = length < MIN_LENGTH ? 0 : length >> ignoredBits << ignoredBits;
+        sort(outbox, length < MIN_LENGTH ? 0 : length >> ignoredBits << ignoredBits);
+    }
+
+    /** Forgets the outbox until its next {@link #update}. */
+    void remove(Outbox outbox) {
+        sort(outbox, 0);
+    }
+
+    private void sort(Outbox outbox, int rounded) {
         if (rounded == outbox.roundedLength) {
             return;
         }

@@ -149,9 +149,13 @@ public final class Outbox {
         }
     }
 
-    /** Begins to charge the outbox's memory to a user. The user of a stored outbox is known only after decoding. */
-    void chargeTo(@Nullable String owner) {
+    /** Charges the outbox's memory to a user, in place of the previous one. The client must be offline. */
+    public void chargeTo(@Nullable String owner) {
+        limits.refund(this);
         user = owner;
+        if (buffers != null) {
+            buffers.payloads.chargeTo(owner);
+        }
         account();
     }
 

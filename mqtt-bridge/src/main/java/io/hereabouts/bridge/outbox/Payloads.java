@@ -27,7 +27,7 @@ final class Payloads {
 
     private final SharedBudget budget;
     private final MessageLoader loader;
-    private final @Nullable String user;
+    private @Nullable String user;
     private long keptBytes;
     private boolean loading;
 
@@ -35,6 +35,11 @@ final class Payloads {
         this.user = user;
         this.budget = budget;
         this.loader = loader;
+    }
+
+    /** Changes the user. The client must be offline, because nothing is charged then. */
+    void chargeTo(@Nullable String owner) {
+        user = owner;
     }
 
     /** Returns the bytes that are left in the user's share; negative if the user exceeds it. */

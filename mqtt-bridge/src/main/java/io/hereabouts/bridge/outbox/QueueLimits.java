@@ -60,6 +60,15 @@ final class QueueLimits {
         longestQueues.update(outbox);
     }
 
+    /** Undoes all that {@link #charge} has done for the outbox. */
+    void refund(Outbox outbox) {
+        budget.add(outbox.user, -outbox.chargedQueueBytes);
+        outbox.chargedQueueBytes = 0;
+        windows.add(outbox.user, -(long) CopyQueue.COPY_BYTES * outbox.chargedInFlight);
+        outbox.chargedInFlight = 0;
+        longestQueues.remove(outbox);
+    }
+
     /** Returns whether there is memory for one more copy in the outbox's send window. */
     boolean mayWidenWindow(Outbox outbox) {
         return outbox.window.size() < OWN_IN_FLIGHT || windows.available(outbox.user) > 0;

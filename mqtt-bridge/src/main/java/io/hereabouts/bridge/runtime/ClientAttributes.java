@@ -11,7 +11,8 @@ public final class ClientAttributes {
 
     static final long OFFLINE = -1;
 
-    private final @Nullable String user;
+    @Nullable
+    String user;
 
     @Nullable
     StoredAdmission admission;
@@ -26,8 +27,8 @@ public final class ClientAttributes {
 
     /**
      * Returns the user who owns the session, even while the client is offline; null without a security file. All
-     * anonymous clients have the user {@code ""}. The user of a session never changes, because the session's share of
-     * each budget is charged to that user.
+     * anonymous clients have the user {@code ""}. A session that began without a security file gets a user at its first
+     * login. The user never changes afterward, because the session's share of each budget is charged to that user.
      */
     public @Nullable String user() {
         return user;
@@ -35,7 +36,7 @@ public final class ClientAttributes {
 
     /**
      * Returns how the client was last authenticated, without the hashes that only a will needs; null without a security
-     * file. A session from another field edge also has null until its client connects.
+     * file. A session from another field edge, or from before the file, also has null until its client connects.
      */
     public @Nullable StoredAdmission admission() {
         return admission;
@@ -44,6 +45,11 @@ public final class ClientAttributes {
     /** Returns the session's grants, which deny everything until {@link ClientTable#grant} is called. */
     public Grants grants() {
         return grants;
+    }
+
+    /** Returns whether the session has a user, or waits for its first one at an edge with a security file. */
+    public boolean needsAuthorization() {
+        return user != null || (grants != Grants.ALL && grants != Grants.NONE);
     }
 
     public boolean isConnected() {

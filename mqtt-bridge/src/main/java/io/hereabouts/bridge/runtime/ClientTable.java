@@ -76,6 +76,17 @@ public final class ClientTable {
         admit(client, admission);
     }
 
+    /**
+     * Sets the user of a session that has none.
+     *
+     * @param chargedBytes the part of {@link #memory} that the session has in use, which is now charged to the user
+     */
+    public void assign(String client, String user, long chargedBytes) {
+        ofSession(client).user = user;
+        memory.add(null, -chargedBytes);
+        memory.add(user, chargedBytes);
+    }
+
     /** Forgets the attributes of a session. Must be called after all listeners have removed the session. */
     public void remove(String client) {
         byClient.remove(client);

@@ -15,7 +15,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -55,9 +54,6 @@ final class Connects {
          */
         @Nullable
         OwnClaim own;
-
-        /** The number of discarded messages of the client's revoked session, which its new session reports as lost. */
-        int lost;
 
         Pending(ClientConnection connection, long deadline, boolean addsSession) {
             this.connection = connection;
@@ -216,17 +212,13 @@ final class Connects {
             return;
         }
         if (own.session != null) {
-            next.lost += endUnlessResumable(own, own.session, connection);
+            endUnlessResumable(own, own.session, connection);
         }
         wills.publishIfDue(own.client, clock.millis());
         if (wills.isPublishing(own.client) || (own.session != null && own.session.received.isInDoubt())) {
             return;
         }
         lifecycle.attach(own, connection);
-        if (next.lost > 0) {
-            Objects.requireNonNull(own.session).outbox.countLosses(next.lost);
-            next.lost = 0;
-        }
         if (isNothingToStore(own, request)) {
             accept(own, connection);
         } else {
@@ -242,31 +234,20 @@ final class Connects {
     }
 
     /**
-     * Ends the session if the connection does not want to resume it, or may not.
-     *
-     * @return the number of discarded messages to report to the client. It is 0 if the session was another user's,
-     *     because the number would disclose that user's traffic.
+     * Ends the session if the connection does not want to resume it, or may not. Every user who may use the client id
+     * may resume a session that began without a security file.
      */
-    private int endUnlessResumable(OwnClaim own, Session session, ClientConnection connection) {
+    private void endUnlessResumable(OwnClaim own, Session session, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
+        String user = request.identity().chargedUser();
         if (request.cleanStart() || session.isExpired(clock.millis())) {
             lifecycle.end(own);
-            return 0;
+        } else if (session.user != null && !session.user.equals(user)) {
+            session.revocation = user == null
+                    ? "the session began with a security file, and this edge has none"
+                    : "another user has the client id now";
+            lifecycle.end(own);
         }
-        String user = request.identity().chargedUser();
-        if (Objects.equals(session.user, user)) {
-            return 0;
-        }
-        if (session.user == null) {
-            session.revocation = "the session began without a security file";
-        } else if (user == null) {
-            session.revocation = "the session began with a security file, and this edge has none";
-        } else {
-            session.revocation = "another user has the client id now";
-        }
-        int discarded = lifecycle.end(own);
-        // A session that began without a security file was open to every client, so its count discloses nothing.
-        return session.user == null ? discarded : 0;
     }
 
     /**

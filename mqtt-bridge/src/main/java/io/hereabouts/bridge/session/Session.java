@@ -10,8 +10,9 @@ final class Session {
     final Outbox outbox;
     final ReceivedPublishes received;
 
-    /** The only user who may resume the session; null if the session began without a security file. */
-    final @Nullable String user;
+    /** The only user who may resume the session; null until a client has logged in to it under a security file. */
+    @Nullable
+    String user;
 
     long expirySeconds;
 

@@ -8,6 +8,7 @@ import io.hereabouts.bridge.outbox.Outbox;
 import io.hereabouts.bridge.outbox.StoredOutbox;
 import io.hereabouts.bridge.publish.PublicationLookup;
 import io.hereabouts.bridge.publish.ReceivedPublishes;
+import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -140,7 +141,7 @@ final class SessionLifecycle {
 
     private Session open(OwnClaim own, Outbox outbox, List<ReceivedPublish> received) {
         String user = table.userOf(own.client);
-        var publishes = new ReceivedPublishes(received, new PublishOwner(own, user));
+        var publishes = new ReceivedPublishes(received, new PublishOwner(own));
         Session session = new Session(outbox, publishes, user);
         if (!received.isEmpty()) {
             outbox.onPossibleLoss(session.received::forgetRestored);
@@ -292,6 +293,8 @@ final class SessionLifecycle {
         if (session == null) {
             identify(own, identity.chargedUser(), identity.admission());
             session = open(own, deliveries.open(own.client), List.of());
+        } else if (session.user == null && identity.admission() != null) {
+            assign(own.client, session, identity.admission().getUser());
         }
         session.connection = connection;
         connections.add(connection);
@@ -302,6 +305,16 @@ final class SessionLifecycle {
         session.received.persistent(session.isPersistent());
         wills.connected(own.client, new WillOwner(own), request.will());
         writer.changed(own);
+    }
+
+    /**
+     * Gives an offline session that began without a security file to its first user, whose shares then pay for its
+     * memory. Its messages are authorized when they are sent, and its subscriptions by {@link SessionAuthorizer}.
+     */
+    private void assign(String client, Session session, String user) {
+        session.user = user;
+        table.assign(client, user, session.chargedBytes + subscriptions.table().chargedBytes(client));
+        session.outbox.chargeTo(user);
     }
 
     /** Sends the CONNACK, and then the queued messages. */
@@ -358,14 +371,9 @@ final class SessionLifecycle {
         writer.changed(own);
     }
 
-    /**
-     * Ends the claim's session, if there is one. The session must have no connection.
-     *
-     * @return the number of queued messages that were discarded
-     */
-    int end(OwnClaim own) {
+    /** Ends the claim's session, if there is one. The session must have no connection. */
+    void end(OwnClaim own) {
         Session session = own.session;
-        int discarded = 0;
         if (session != null) {
             // A session can be aborted while it is being released to another edge. The state then stays RELEASING, and
             // the release continues without the session.
@@ -377,13 +385,12 @@ final class SessionLifecycle {
             // other members and not to this session again.
             remove(own);
             boolean isCatchingUp = session.outbox.isCatchingUp();
-            discarded = deliveries.end(session.outbox);
+            int discarded = deliveries.end(session.outbox);
             if (session.revocation != null) {
                 audit.sessionEnded(own.client, session.revocation, discarded, isCatchingUp);
             }
             writer.changed(own);
         }
-        return discarded;
     }
 
     /**
@@ -460,11 +467,13 @@ final class SessionLifecycle {
 
     private final class PublishOwner implements ReceivedPublishes.Owner {
         private final OwnClaim own;
-        private final @Nullable String user;
 
-        PublishOwner(OwnClaim own, @Nullable String user) {
+        /** A connection may read the user on its own thread, because the user never changes after a CONNACK. */
+        private final ClientAttributes attributes;
+
+        PublishOwner(OwnClaim own) {
             this.own = own;
-            this.user = user;
+            this.attributes = table.of(own.client);
         }
 
         @Override
@@ -479,7 +488,7 @@ final class SessionLifecycle {
 
         @Override
         public boolean hasMemory() {
-            return table.memory().available(user) > 0;
+            return table.memory().available(attributes.user()) > 0;
         }
     }
 

@@ -378,6 +378,11 @@ public final class SubscriptionTable {
         return ofClient == null ? 0 : ofClient.bytes();
     }
 
+    /** Returns the memory that has been charged for the client's active subscriptions, in bytes. */
+    public long chargedBytes(String client) {
+        return bytes(client) + (long) ENTRY_BYTES * countOf(client);
+    }
+
     private void account(Subscription subscription, int sign) {
         memory.add(userOf.apply(subscription.client()), sign * (subscription.bytes() + ENTRY_BYTES));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.TestPublications;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.Subscribing;
 import io.hereabouts.bridge.will.ClientWill;
 import io.hereabouts.model.interest.EdgeId;
@@ -361,6 +362,7 @@ class HandOverSimulationTest {
                 new SimulatedClient("c", kafka, random, () -> SimulatedClient.request("c", false, 3_600, null));
         queueWhileOffline(connectAndSubscribe(open, "topic"), 100);
         clients.clear();
+        edges.get(0).table.grant("c", Grants.ALL);
 
         SimulatedClient login = connectAndSubscribe(SimulatedClient.authenticated("c", kafka, random), "topic");
         runFor(10_000);
