@@ -96,9 +96,9 @@ public final class DeviceExpression {
      */
     private final List<VariablePath> ofPayload;
 
-    private DeviceExpression(String expression, Language language) {
+    private DeviceExpression(String expression, Language.Compiled compiled) {
         this.expression = expression;
-        this.compiled = language.compile(expression);
+        this.compiled = compiled;
         List<VariablePath> all = VariablePath.allIn(compiled.tree());
         this.plain =
                 all.stream().filter(VariablePath::isWholeExpression).findAny().orElse(null);
@@ -112,17 +112,23 @@ public final class DeviceExpression {
      * @throws IllegalArgumentException if the expression is invalid or exceeds a limit; the message names the column
      */
     public static DeviceExpression condition(String expression) {
-        return new DeviceExpression(expression, CONDITIONS);
+        return new DeviceExpression(expression, CONDITIONS.compile(expression));
     }
 
-    /** Compiles an expression with a result of any type. Throws like {@link #condition}. */
+    /**
+     * Compiles an expression with a result of any type. If the result is a sum of fields, quoted numbers are added.
+     * Throws like {@link #condition}.
+     */
     public static DeviceExpression value(String expression) {
-        return new DeviceExpression(expression, VALUES);
+        return new DeviceExpression(expression, VALUES.compile(expression, (checked, root) -> {
+            QuotedNumbers.preferAdding(root);
+            return root;
+        }));
     }
 
     /** Compiles an expression whose result is a string, a number or a timestamp. Throws like {@link #condition}. */
     public static DeviceExpression scalar(String expression) {
-        DeviceExpression value = value(expression);
+        DeviceExpression value = new DeviceExpression(expression, VALUES.compile(expression));
         CelType type = value.compiled.resultType();
         if (!SCALAR_KINDS.contains(type.kind())) {
             throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package io.hereabouts.schemas.expression;
 
+import com.google.common.collect.ImmutableList;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
 import dev.cel.common.ast.CelMutableExpr;
@@ -7,6 +8,7 @@ import dev.cel.common.ast.CelMutableExpr.CelMutableCall;
 import dev.cel.common.navigation.CelNavigableMutableExpr;
 import dev.cel.common.types.CelKind;
 import dev.cel.common.types.CelType;
+import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
 import io.hereabouts.model.text.Decimals;
 import java.util.EnumSet;
@@ -26,12 +28,16 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
     private static final String NUMBER = "@number";
     private static final String FRACTION = "@fraction";
     private static final String EQUAL = "@equal";
+    private static final String ADD_OR_JOIN = "@addOrJoin";
+    private static final String ADD = "@add";
 
     /** The functions that a rewritten expression calls. Users cannot write their names. */
     static final List<CelFunctionBinding> FUNCTIONS = List.of(
             CelFunctionBinding.from(NUMBER, Object.class, QuotedNumbers::toNumber),
             CelFunctionBinding.from(FRACTION, Object.class, QuotedNumbers::toFraction),
-            CelFunctionBinding.from(EQUAL, Object.class, Object.class, QuotedNumbers::areEqual));
+            CelFunctionBinding.from(EQUAL, Object.class, Object.class, QuotedNumbers::areEqual),
+            CelFunctionBinding.from(ADD_OR_JOIN, Object.class, Object.class, QuotedNumbers::addOrJoin),
+            CelFunctionBinding.from(ADD, Object.class, Object.class, QuotedNumbers::add));
 
     private static final Set<CelKind> NUMBERS = EnumSet.of(CelKind.INT, CelKind.UINT, CelKind.DOUBLE);
 
@@ -56,6 +62,25 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
                 : left.equals(right);
     }
 
+    /** Joins two texts even if they are numbers, as a date and a time can be. Otherwise like {@link #add}. */
+    private static Object addOrJoin(Object left, Object right) throws CelEvaluationException {
+        return left instanceof String first && right instanceof String second ? first + second : add(left, right);
+    }
+
+    /** Adds two JSON values that are numbers, quoted or not. Joins other texts, and lists. */
+    private static Object add(Object left, Object right) throws CelEvaluationException {
+        if (toNumber(left) instanceof Double first && toNumber(right) instanceof Double second) {
+            return first + second;
+        }
+        if (left instanceof String first && right instanceof String second) {
+            return first + second;
+        }
+        if (left instanceof List<?> first && right instanceof List<?> second) {
+            return ImmutableList.builder().addAll(first).addAll(second).build();
+        }
+        throw new CelEvaluationException("+ expects two numbers, two strings or two lists");
+    }
+
     /** Changes a copy of the checked expression in place. */
     void rewrite(CelMutableExpr root) {
         List<CelMutableExpr> calls = CelNavigableMutableExpr.fromExpr(root)
@@ -73,7 +98,7 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             case "_-_", "_*_", "_/_", "_%_", "-_" -> operands.replaceAll(this::asNumber);
             case "_<_", "_<=_", "_>_", "_>=_" -> rewriteOrdering(node);
             case "_==_", "_!=_" -> rewriteEquality(node);
-            case "_+_" -> convertBesideNumber(call);
+            case "_+_" -> rewriteSum(call);
             case "@in" -> {
                 CelMutableExpr list = operands.get(1);
                 List<CelMutableExpr> elements =
@@ -104,12 +129,33 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
     private void rewriteEquality(CelMutableExpr node) {
         CelMutableCall call = node.call();
         if (areValuesOfUnknownType(call.args())) {
+            call.args().forEach(QuotedNumbers::preferAdding);
             CelMutableCall equal = CelMutableCall.create(EQUAL, call.args());
             boolean isNegated = call.function().equals("_!=_");
             node.setCall(isNegated ? CelMutableCall.create("!_", CelMutableExpr.ofCall(equal)) : equal);
             node.setId(Language.UNCHECKED);
         } else {
             convertBesideNumber(call);
+        }
+    }
+
+    private void rewriteSum(CelMutableCall call) {
+        if (call.args().stream()
+                .allMatch(each -> kindOf(each) == CelKind.DYN
+                        && (isSelection(each) || functionOf(each).equals(ADD_OR_JOIN)))) {
+            call.setFunction(ADD_OR_JOIN);
+        } else {
+            convertBesideNumber(call);
+        }
+    }
+
+    /** Makes a sum of two fields add quoted numbers, where its result can have any type. */
+    static void preferAdding(CelMutableExpr node) {
+        if (functionOf(node).equals(ADD_OR_JOIN)) {
+            node.call().args().forEach(QuotedNumbers::preferAdding);
+            node.call().setFunction(ADD);
+        } else if (functionOf(node).equals("_?_:_")) {
+            termsOf(node).forEach(QuotedNumbers::preferAdding);
         }
     }
 
@@ -146,15 +192,16 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
     /** Returns a view of the operands that have the same type as the result: those of a sum, or of a choice. */
     private static List<CelMutableExpr> termsOf(CelMutableExpr node) {
         return switch (functionOf(node)) {
-            case "_+_" -> node.call().args();
+            case "_+_", ADD_OR_JOIN -> node.call().args();
             case "_?_:_" -> node.call().args().subList(1, 3);
             default -> List.of();
         };
     }
 
-    /** Returns whether all operands only select from variables, and at least one of them can have any JSON type. */
+    /** Returns whether all operands only select or add values of variables, and one can have any JSON type. */
     private boolean areValuesOfUnknownType(List<CelMutableExpr> operands) {
-        return operands.stream().allMatch(QuotedNumbers::isSelection)
+        return operands.stream()
+                        .allMatch(each -> isSelection(each) || functionOf(each).equals(ADD_OR_JOIN))
                 && operands.stream().anyMatch(each -> kindOf(each) == CelKind.DYN);
     }
 

@@ -54,6 +54,23 @@ class DerivationTest {
                 .collect(Collectors.joining(",", "{\"base\":1700000000,\"city\":\"Berlin\",\"bikes\":[", "]}"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            payload.a + payload.b + payload.n         | 85
+            payload.n + payload.b                     | 13
+            payload.a                                 | "72"
+            string(payload.a) + payload.b             | "7210"
+            payload.word + payload.b                  | "bus10"
+            payload.list + payload.list               | [1,1]
+            payload.a + payload.b == payload.total    | true
+            """)
+    void shouldAddQuotedNumbersInAField(String expression, String expected) throws Exception {
+        Derivation derivation = derive("to: out\nfields: {x: '%s'}".formatted(expression), """
+                {"a": "72", "b": "10", "n": 3, "total": "82", "word": "bus", "list": [1]}""");
+
+        assertThat(payloads(derivation)).containsExactly("{\"x\":" + expected + "}");
+    }
+
     @Test
     void shouldKeepThePositionAndTheOtherValuesIfASensorHasFailed() throws Exception {
         Derivation derivation = derive(
