@@ -41,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,21 @@ final class PublicationReader {
                 && message.properties().first(names.entity()).isEmpty()) {
             noteUnrecognized(client, message);
         }
+        Authorized authorized;
+        try {
+            authorized = authorize(client, message, ofRule, rule);
+        } catch (RefusedException e) {
+            // A refused message says something about its rule only if a missing value can have caused the refusal.
+            if (Stream.of("entity", "geofence", "expires").anyMatch(ofRule.missing()::containsKey)) {
+                noteValues(client, message, rule);
+            }
+            throw e;
+        }
+        noteValues(client, message, rule);
+        return datedLikeFirstCopy(authorized);
+    }
+
+    private void noteValues(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule) {
         // An empty retained message only clears an earlier one.
         if (rule != null && !rule.derives() && (message.payload().hasRemaining() || !message.retain())) {
             devices.problems()
@@ -145,10 +161,9 @@ final class PublicationReader {
                             message.topic(),
                             client.id(),
                             /* index= */ null,
-                            ofRule,
+                            rule.metadata(),
                             value -> isSent(message, value));
         }
-        return datedLikeFirstCopy(authorize(client, message, ofRule, rule));
     }
 
     /** Authorizes a message with a valid topic name, whose rule has been evaluated already. */
