@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { mapValuesOf, MAX_TEXTS, SeenFields } from '#page/common/fields.js';
+import { areNames, mapValuesOf, MAX_TEXTS, SeenFields } from '#page/common/fields.js';
 import { flatten } from '#page/common/readings.js';
 import { PALETTE } from '#page/common/scale.js';
 import { stacksOf } from '#page/map/stacks.js';
@@ -14,6 +14,18 @@ function offered(...payloads) {
 }
 
 describe('fields.js', () => {
+    it('should take quoted numbers for numbers, unless they are among a few names', () => {
+        const speeds = Array.from({ length: 20 }, (_, index) => String(index));
+        assert.deepEqual(offered(...speeds.map((speed) => ({ speed }))), ['speed']);
+        assert.equal(areNames(['7', 'M41', '7']), true);
+        for (const values of [
+            ['7', '9'],
+            [7, 'none'],
+            [...speeds, 'nan'],
+        ])
+            assert.equal(areNames(values), false);
+    });
+
     it('should offer no coordinates, ids and times', () => {
         const position = { latitude: 43.5, longitude: -79.6, speed: 3 };
         const ids = { id: 7, trip_id: 't9', routeId: 12 };

@@ -50,7 +50,7 @@ describe('readings.js', () => {
         record('garage', [json({ free: 400, fault: 1, text: '400' }, 2), json({ battery: 80, fault: null }, 4)]);
         record('garage', [json({}, 5), json({ free: 7, fault: 2, doors: 3 }, 1)]);
         record('garage', [{ ...json(null, 6), encoding: 'omitted' }]);
-        assert.deepEqual(numbers('garage'), { free: 400, text: 400, battery: 80, doors: 3 });
+        assert.deepEqual(numbers('garage'), { free: 400, text: '400', battery: 80, doors: 3 });
         const { time, fields } = readingsOf('garage').get('fleet');
         assert.deepEqual([time, fields.get('free').time], [300_000, 120_000]);
     });

@@ -68,7 +68,7 @@ final class MapFields {
             JsonNode payload = parse(merged);
             flatten(new StringBuilder(payload.isContainerNode() ? "" : "value"), payload, values);
         }
-        values.forEach(this::sample);
+        values.forEach((path, value) -> sample(path, unquoted(value)));
         for (StatePayload each : payloads) {
             if (aggregated == null && each.getTopic().startsWith(TrackerTopics.AGGREGATES)) {
                 JsonNode result = PayloadJson.parse(each);
@@ -132,13 +132,19 @@ final class MapFields {
                 descend.accept(String.valueOf(index), value.get(index));
             }
         } else if (length > 0) {
-            double number = PayloadJson.numberOf(value);
-            JsonNode shown = Double.isFinite(number) ? DoubleNode.valueOf(number) : value;
+            JsonNode shown = unquoted(value);
             boolean isNeeded = values.size() < limitFor(shown, MAX_NAMES_PER_ENTITY) || field.contentEquals(path);
-            if (isNeeded && (Double.isFinite(number) || (value.isTextual() && isShort(value.textValue())))) {
-                values.put(path.toString(), shown);
+            if (isNeeded && (value.isTextual() ? isShort(value.textValue()) : shown.isDouble() && Double.isFinite(shown.doubleValue()))) {
+                // A quoted number stays a text, because it may be one of several names, such as a bus line.
+                values.put(path.toString(), value.isTextual() ? value : shown);
             }
         }
+    }
+
+    /** Returns a boolean or a quoted number as a number, and any other value unchanged. */
+    static JsonNode unquoted(JsonNode value) {
+        double number = PayloadJson.numberOf(value);
+        return Double.isFinite(number) ? DoubleNode.valueOf(number) : value;
     }
 
     private static int limitFor(JsonNode value, int limitForTexts) {

@@ -11,6 +11,7 @@ import io.hereabouts.runtime.http.BoundingBox;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,14 +154,21 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
         return values;
     }
 
-    /** Returns the median of the numbers, or else the most frequent text, or null if there are no values. */
+    /**
+     * Returns the median of the numbers, or else the most frequent text, or null if there are no values. If all numbers
+     * are quoted, and they are the majority, the result is the text in their middle.
+     */
     private static @Nullable JsonNode typical(List<JsonNode> values) {
-        double[] numbers = values.stream()
-                .filter(JsonNode::isNumber)
-                .mapToDouble(JsonNode::asDouble)
-                .toArray();
-        if (numbers.length > 0) {
+        List<JsonNode> numeric = values.stream().filter(value -> MapFields.unquoted(value).isNumber()).toList();
+        if (values.stream().anyMatch(JsonNode::isNumber)) {
+            double[] numbers = numeric.stream().mapToDouble(PayloadJson::numberOf).toArray();
             return DoubleNode.valueOf(Quantiles.median().computeInPlace(numbers));
+        }
+        if (2 * numeric.size() > values.size()) {
+            return numeric.stream()
+                    .sorted(Comparator.comparingDouble(PayloadJson::numberOf))
+                    .toList()
+                    .get(numeric.size() / 2);
         }
         return values.stream()
                 .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()))

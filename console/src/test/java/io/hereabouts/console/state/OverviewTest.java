@@ -156,7 +156,7 @@ class OverviewTest {
 
         JsonNode overview = overview("", false, EARTH, 0, true);
 
-        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "400.0");
+        assertThat(overview.path("markers").findValuesAsText("value")).containsExactly("2.0", "400");
         assertThat(overview.path("fields"))
                 .map(JsonNode::asText)
                 .containsExactly("axles.0.kg", "engine.on", "speed", "value");
@@ -173,6 +173,16 @@ class OverviewTest {
         }
 
         assertThat(overview("", false, EARTH, 0, true).path("fields")).hasSize(10);
+    }
+
+    @Test
+    void shouldGiveACellTheMedianOfQuotedNumbers() throws Exception {
+        for (int i = 0; i <= Markers.MAX; i++) {
+            publish("van/" + i, fix(1, 2), "{\"speed\": \"%d\"}".formatted(i));
+        }
+
+        assertThat(overview("", false, EARTH, 0, true).at("/crowd/cells/0/5").asText())
+                .isEqualTo("1000");
     }
 
     @Test

@@ -41,13 +41,27 @@ const isShortText = (/** @type {string} */ text) => text.length <= MAX_TEXT_LENG
 
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
-/** @param {unknown} value */
-const isNumeric = (value) =>
-    typeof value === 'string' ? DECIMAL.test(value.trim()) : typeof value === 'number' || typeof value === 'boolean';
+/**
+ * Returns a quoted number as that number, and any other value unchanged.
+ *
+ * @param {MapValue} value
+ */
+export const unquoted = (value) =>
+    typeof value === 'string' && DECIMAL.test(value.trim()) && Number.isFinite(Number(value)) ? Number(value) : value;
 
 /**
- * Returns the numbers and the short texts among the fields, by their paths. Booleans become 0 and 1, and a quoted
- * number becomes that number.
+ * Returns whether the values of a field are a few names, such as the bus lines `7` and `M41`. The quoted numbers among
+ * them then stay texts, so that each name gets a color.
+ *
+ * @param {MapValue[]} values
+ */
+export const areNames = (values) =>
+    values.every((value) => typeof value === 'string') &&
+    values.some((value) => typeof unquoted(value) === 'string') &&
+    new Set(values).size <= MAX_TEXTS;
+
+/**
+ * Returns the numbers and the short texts among the fields, by their paths. Booleans become 0 and 1.
  *
  * @param {Field[]} fields
  */
@@ -55,9 +69,8 @@ export function mapValuesOf(fields) {
     /** @type {Map<string, MapValue>} */
     const values = new Map();
     for (const [path, value] of fields) {
-        if (path === 'Base64') continue;
-        if (isNumeric(value) && Number.isFinite(Number(value))) values.set(path, Number(value));
-        else if (typeof value === 'string' && isShortText(value)) values.set(path, value);
+        if (typeof value === 'boolean' || Number.isFinite(value)) values.set(path, Number(value));
+        else if (typeof value === 'string' && path !== 'Base64' && isShortText(value)) values.set(path, value);
     }
     return values;
 }
@@ -76,10 +89,11 @@ export class SeenFields {
 
     /**
      * @param {string} path
-     * @param {MapValue} value
+     * @param {MapValue} sent
      * @param {string} [entity] the id of the entity, unless the server has limited its fields already
      */
-    add(path, value, entity) {
+    add(path, sent, entity) {
+        const value = unquoted(sent);
         let field = this.#fields.get(path);
         if (!field) {
             const added = entity == null ? 0 : (this.#added.get(entity) ?? 0);

@@ -2,7 +2,7 @@
 
 import { ApiError, queryString, request } from '../common/api.js';
 import { rangeQuery } from './range.js';
-import { mapValuesOf, rankOf } from '../common/fields.js';
+import { mapValuesOf, rankOf, unquoted } from '../common/fields.js';
 import { fieldsOf } from '../common/readings.js';
 import { required } from '../common/values.js';
 
@@ -33,7 +33,8 @@ export function measuresOf(payloads, byTopic) {
     /** @type {Map<string, number>} */
     const ranks = new Map();
     for (const each of payloads)
-        for (const [path, value] of mapValuesOf(fieldsOf(each))) {
+        for (const [path, sent] of mapValuesOf(fieldsOf(each))) {
+            const value = unquoted(sent);
             if (typeof value !== 'number') continue;
             const field = typeof each.payload === 'object' ? path : '.';
             ranks.set(field, rankOf([path, value]));

@@ -4,7 +4,7 @@
 
 import { standingBoxes } from './areas.js';
 import { $, findAll, h } from '../common/dom.js';
-import { mapValuesOf, SeenFields } from '../common/fields.js';
+import { areNames, mapValuesOf, SeenFields, unquoted } from '../common/fields.js';
 import { offerFields, showLegends, showTexts, valueText } from './legend.js';
 import { map } from './map.js';
 import { colourPlaces, hasShape } from './places.js';
@@ -356,6 +356,9 @@ export function repaint() {
     for (const thing of all)
         thing.value = state.field ? (thing.values ?? valuesOfEntity(thing.id)).get(state.field) : undefined;
     const many = shownCrowd();
+    const withValues = [...all, ...(many?.field === state.field ? many.dots : [])];
+    if (!areNames(withValues.flatMap(({ value }) => value ?? [])))
+        for (const each of withValues) if (each.value != null) each.value = unquoted(each.value);
     /** @param {boolean} ofPlaces */
     const valuesOf = (ofPlaces) => {
         const dots = many?.field === state.field && many.isPlace === ofPlaces ? many.dots : [];
@@ -364,9 +367,7 @@ export function repaint() {
     };
     updateScales(valuesOf(false), valuesOf(true));
     showLegends(scales, many?.counts);
-    colourTexts(
-        isPlain() || scales.points || scales.places ? [] : [...all, ...(many?.field === state.field ? many.dots : [])],
-    );
+    colourTexts(isPlain() || scales.points || scales.places ? [] : withValues);
     const places = all.filter(({ isPlace }) => isPlace);
     const isCrowded = many != null || all.length - places.length > MANY;
     const colours = new Map(places.map((each) => [each.id, hasScale() && each.value == null ? null : colourOf(each)]));
