@@ -134,7 +134,10 @@ final class MapFields {
         } else if (length > 0) {
             JsonNode shown = unquoted(value);
             boolean isNeeded = values.size() < limitFor(shown, MAX_NAMES_PER_ENTITY) || field.contentEquals(path);
-            if (isNeeded && (value.isTextual() ? isShort(value.textValue()) : shown.isDouble() && Double.isFinite(shown.doubleValue()))) {
+            if (isNeeded
+                    && (value.isTextual()
+                            ? isShort(value.textValue())
+                            : shown.isDouble() && Double.isFinite(shown.doubleValue()))) {
                 // A quoted number stays a text, because it may be one of several names, such as a bus line.
                 values.put(path.toString(), value.isTextual() ? value : shown);
             }

@@ -159,9 +159,12 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
      * are quoted, and they are the majority, the result is the text in their middle.
      */
     private static @Nullable JsonNode typical(List<JsonNode> values) {
-        List<JsonNode> numeric = values.stream().filter(value -> MapFields.unquoted(value).isNumber()).toList();
+        List<JsonNode> numeric = values.stream()
+                .filter(value -> MapFields.unquoted(value).isNumber())
+                .toList();
         if (values.stream().anyMatch(JsonNode::isNumber)) {
-            double[] numbers = numeric.stream().mapToDouble(PayloadJson::numberOf).toArray();
+            double[] numbers =
+                    numeric.stream().mapToDouble(PayloadJson::numberOf).toArray();
             return DoubleNode.valueOf(Quantiles.median().computeInPlace(numbers));
         }
         if (2 * numeric.size() > values.size()) {

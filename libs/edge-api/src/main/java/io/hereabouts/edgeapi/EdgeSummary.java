@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param dropped the number of dropped messages for each reason
  * @param fieldEdges the field edges that use this edge as their uplink
  * @param refusals the latest refusals of the last hour, the newest first
- * @param ruleProblems the publish rules that have recently left out items; the texts are safe to print
+ * @param ruleProblems the publish rules that leave out items or miss values; the texts are safe to print
  */
 public record EdgeSummary(
         String id,
