@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.Report;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,9 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
 
     /** The number of intervals without a message after which the entity no longer uses a topic name. */
     private static final int MISSED_INTERVALS = 3;
+
+    /** The interval of a topic name after its first message. Three of them outlast the pause of a daily sensor. */
+    private static final long UNKNOWN_INTERVAL = Duration.ofHours(12).toMillis();
 
     /** Returns the topic names of a rule's track, with a live message as the next one. */
     static AlarmTopics of(AlarmTrack track, Report report) {
@@ -90,8 +94,19 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
         if (last == null) {
             return true;
         }
-        long interval = Math.max(last.getInterval(), currentInterval());
-        return inUseSince() >= timeOf(last) && isPause(time - timeOf(last), interval);
+        long own = last.getInterval() == 0 && !hasMovedBefore(last) ? UNKNOWN_INTERVAL : last.getInterval();
+        return inUseSince() >= timeOf(last) && isPause(time - timeOf(last), Math.max(own, currentInterval()));
+    }
+
+    /**
+     * Returns whether the entity has given up other topic names before it used this one. A single message there is then
+     * one more stage of its way, and not the first reading of a slow sensor.
+     */
+    private boolean hasMovedBefore(AlarmTopic topic) {
+        return recent.size() == MAX_TOPICS
+                || recent.stream()
+                        .filter(each -> each.getHash() != current && timeOf(each) < timeOf(topic))
+                        .anyMatch(each -> isPause(time - timeOf(each), each.getInterval()));
     }
 
     private static boolean isPause(long millis, long interval) {

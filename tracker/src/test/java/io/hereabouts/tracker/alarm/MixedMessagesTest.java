@@ -131,6 +131,37 @@ class MixedMessagesTest {
         assertThat(events()).containsExactly("raised 15");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {15, 24 * 60})
+    void shouldKeepTheFirstAlarmOfASlowSensorWhenAnotherBeginsToReport(int interval) throws Exception {
+        send(0, "rear", 15);
+        for (int minute = 1; minute < interval; minute += interval / 15) {
+            send(minute, "front", 4);
+        }
+        send(interval, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 0");
+    }
+
+    @Test
+    void shouldClearTheAlarmOfASingleMessageInTheEnd() throws Exception {
+        send(0, "route-1", 15);
+        for (int hour = 1; hour < 40; hour++) {
+            send(60 * hour, "route-2", 4);
+        }
+
+        assertThat(events()).containsExactly("raised 0", "cleared " + 37 * 60);
+    }
+
+    @Test
+    void shouldSoonClearTheAlarmOfASingleMessageIfTheEntityKeepsChangingItsTopicName() throws Exception {
+        for (int minute = 0; minute < 9; minute++) {
+            send(minute, "route-" + Math.clamp(minute, 1, 3), minute == 2 ? 15 : 4);
+        }
+
+        assertThat(events()).containsExactly("raised 2", "cleared 6");
+    }
+
     @Test
     void shouldKeepTheAlarmOfASensorThatReportsOnlyChanges() throws Exception {
         for (int minute = 0; minute < 20; minute++) {
