@@ -6,6 +6,7 @@ import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.UserProperties;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Metadata;
@@ -15,6 +16,7 @@ import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -103,11 +105,23 @@ final class DerivedPublications {
                 .toList();
     }
 
-    private static Derivation derive(ApplicationMessage message, PublishRule.Match rule, int propertyBytes) {
-        if (!message.retain()) {
-            return rule.derive(propertyBytes);
+    private Derivation derive(ApplicationMessage message, PublishRule.Match rule, int propertyBytes) {
+        if (message.retain() && !message.payload().hasRemaining()) {
+            return rule.clear();
         }
-        return message.payload().hasRemaining() ? rule.deriveRetained(propertyBytes) : rule.clear();
+        Derivation derivation = message.retain() ? rule.deriveRetained(propertyBytes) : rule.derive(propertyBytes);
+        OptionalLong inherited = inheritedTime(message, rule, derivation);
+        return inherited.isEmpty() ? derivation : derivation.withDistinctItems(inherited);
+    }
+
+    /** Returns the time that an item without its own gets from the original's user property, or by its message id. */
+    private OptionalLong inheritedTime(ApplicationMessage message, PublishRule.Match rule, Derivation derivation) {
+        boolean hasId = derivation.publications().stream()
+                .anyMatch(one -> one.metadata().messageId() != null);
+        return message.properties()
+                .first(names.eventTime())
+                .map(Timestamps::parse)
+                .orElse(hasId ? OptionalLong.of(rule.arrival()) : OptionalLong.empty());
     }
 
     /** A message from which publications are derived, with its connection and its rule. */

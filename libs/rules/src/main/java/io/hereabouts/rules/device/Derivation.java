@@ -8,9 +8,11 @@ import io.hereabouts.model.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The publications that a mapping with {@code to} makes of one input. Immutable, if nobody changes the payloads.
  *
- * @param publications in the order of their times; those without a time come last, in the order of their items
+ * @param publications in the order of the times that were read; those without a time come last, in the order of their
+ *     items
  * @param problems why items, or the whole input, gave no publication
  * @param areaAsPoint the {@code geometry} of {@code location}, such as {@code item.geometry}, if it has turned an area
  *     into a point, and {@code geofence} has no {@code geometry}; otherwise null
@@ -48,7 +51,12 @@ public record Derivation(
             Metadata metadata,
             boolean hasOwnTime,
             boolean hasValues,
-            Map<String, String> missingFields) {}
+            Map<String, String> missingFields) {
+
+        Derived with(Metadata other) {
+            return new Derived(index, topic, payload, other, hasOwnTime, hasValues, missingFields);
+        }
+    }
 
     /**
      * The reason why an item was left out.
@@ -74,6 +82,42 @@ public record Derivation(
         public String toString() {
             return (index == null ? "" : "item " + index + ", ") + key + ": " + reason;
         }
+    }
+
+    /**
+     * Dates each repetition of an item a millisecond later, so that it is a reading of its own and not a duplicate. The
+     * result depends only on the list, so a list that is sent twice still counts once.
+     *
+     * @param ofMessage the time that the items without one will get, in milliseconds since 1970; empty if they get none
+     */
+    public Derivation withDistinctItems(OptionalLong ofMessage) {
+        return mapEntities((entity, items) -> EqualItems.separate(items, ofMessage));
+    }
+
+    /**
+     * Replaces the publications of each entity, except those that only clear a retained message.
+     *
+     * @param change gets the entity's id, which is empty if there is none, and returns as many publications as it gets
+     */
+    Derivation mapEntities(BiFunction<String, List<Derived>, List<Derived>> change) {
+        Map<String, List<Integer>> positions = new HashMap<>();
+        for (int i = 0; i < publications.size(); i++) {
+            EntityId entity = publications.get(i).metadata().entity();
+            if (publications.get(i).payload().hasRemaining()) {
+                positions
+                        .computeIfAbsent(entity == null ? "" : entity.value(), absent -> new ArrayList<>(1))
+                        .add(i);
+            }
+        }
+        List<Derived> all = new ArrayList<>(publications);
+        positions.forEach((entity, at) -> {
+            List<Derived> changed =
+                    change.apply(entity, at.stream().map(publications::get).toList());
+            for (int i = 0; i < at.size(); i++) {
+                all.set(at.get(i), changed.get(i));
+            }
+        });
+        return new Derivation(all, problems, areaAsPoint);
     }
 
     /** Leaves out the publications that have ended at this time, in milliseconds since 1970. That is no problem. */

@@ -355,7 +355,12 @@ public final class Mapping {
             return new Derivation(List.of(), List.of(new Problem(null, "payload", e.reason(), 1)));
         }
         publications.sort(BY_TIME);
-        return new Derivation(publications, problems, geofence instanceof GeofenceRule ? null : evaluation.areaAsPoint);
+        var all = new Derivation(
+                publications, problems, geofence instanceof GeofenceRule ? null : evaluation.areaAsPoint);
+        // A feed lists what is the case, so an item that it lists twice is one item.
+        return publications.size() < 2 || limits.equals(MappingLimits.FEED)
+                ? all
+                : all.withDistinctItems(OptionalLong.empty());
     }
 
     /**

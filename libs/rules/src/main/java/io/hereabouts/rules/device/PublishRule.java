@@ -89,6 +89,11 @@ public final class PublishRule {
             return topic.toString();
         }
 
+        /** Returns when the message was received, in milliseconds since 1970. */
+        public long arrival() {
+            return message.arrival();
+        }
+
         /** Returns whether the rule has {@code to}. It then leaves the message as it is, and derives publications. */
         public boolean derives() {
             return mapping.derives();

@@ -157,7 +157,7 @@ class DerivationTest {
 
         assertThat(payloads(derivation)).hasSize(5_000).containsOnly("{\"id\":8944500102198304826,\"of\":5001}");
         assertThat(derivation.publications().get(4_999).topic().value()).isEqualTo("box/8944500102198304826");
-        assertThat(derivation.publications().get(4_999).metadata().time()).hasValue(1_700_000_006_000L);
+        assertThat(derivation.publications().get(4_999).metadata().time()).hasValue(1_700_000_006_000L + 4_999);
     }
 
     @Test
