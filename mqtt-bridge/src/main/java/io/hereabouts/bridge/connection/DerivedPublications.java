@@ -9,6 +9,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
+import io.hereabouts.rules.device.FastClocks;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.mqtt.ConsoleClientIds;
@@ -41,6 +42,7 @@ final class DerivedPublications {
     private final RuleProblems problems;
     private final Refusals refusals;
     private final EdgeMetrics metrics;
+    private final FastClocks fastClocks = new FastClocks();
 
     DerivedPublications(UserPropertyNames names, RuleProblems problems, Refusals refusals, EdgeMetrics metrics) {
         this.names = names;
@@ -80,6 +82,9 @@ final class DerivedPublications {
         derivation
                 .problems()
                 .forEach(one -> leaveOut(original, one.index(), one.items(), one.key() + ": " + one.reason()));
+        if (!isReplayed && rule.splits()) {
+            derivation = fastClocks.correct(rule, derivation, isForbidden);
+        }
         List<Derived> all = derivation.publications();
         for (Derived one : all) {
             // An empty publication only clears a retained message.

@@ -1,6 +1,7 @@
 package io.hereabouts.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.connectors.source.feed.SourceWithoutKafka;
@@ -17,10 +18,15 @@ import io.hereabouts.history.Steps;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.rules.RuleSet;
+import io.hereabouts.rules.device.Derivation;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.FastClocks;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -29,6 +35,7 @@ import io.hereabouts.system.Town.Arrival;
 import io.hereabouts.system.Town.Message;
 import io.hereabouts.tracker.TrackerDriver;
 import io.hereabouts.tracker.aggregate.AggregatorDriver;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,9 +44,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -68,12 +77,22 @@ class AgreementSimulationTest implements Agreement.Api {
     /** The seconds into a round of its first poll. They are chosen so that no item expires at the end of a round. */
     private static final int FIRST_POLL = 20;
 
+    private static final String VAN_RULE = """
+            topic: van
+            each: payload
+            to: town/van/2/main
+            entity: van/2
+            time: item.time
+            location: {lon: item.lon, lat: item.lat}
+            fields: item.values
+            """;
+
     private final Map<FeedAgreement, SourceWithoutKafka> feeds = new LinkedHashMap<>();
     private final List<ConsumerRecord<byte[], byte[]>> events = new ArrayList<>();
     private final TownModel model = new TownModel(MAX_AGE);
     private final Agreement agreement = new Agreement(model, this, MAX_AGE);
     private List<Town.StateAlarm> stateAlarms = Town.STATE_ALARMS;
-    private long nextPoll;
+    private long nextPoll = Long.MAX_VALUE;
     private TrackerDriver tracker;
     private AggregatorDriver aggregator;
     private StateWithoutKafka console;
@@ -156,9 +175,7 @@ class AgreementSimulationTest implements Agreement.Api {
                 stateAlarms = Town.LATER_STATE_ALARMS;
                 tracker.useRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms));
             }
-            passUntil(end - 2);
-            console.update(tracker.states());
-            recorder.catchUp(tracker.publications(), events);
+            catchUp(end - 2);
             try {
                 agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
                 for (FeedAgreement feed : feeds.keySet()) {
@@ -171,6 +188,100 @@ class AgreementSimulationTest implements Agreement.Api {
         for (FeedAgreement feed : feeds.keySet()) {
             feed.checkPast();
         }
+    }
+
+    @Test
+    void shouldAgreeOnTheListsOfALoggerWhoseClockIsFast() throws Exception {
+        FastClocks clocks = new FastClocks();
+        Random random = new Random(1);
+        long start = now().getEpochSecond();
+        for (int round = 0; round < 4; round++) {
+            List<Message> fixes = trip(start + (long) round * Town.ROUND, 8, random);
+            String list = fixes.stream()
+                    .map(fix -> itemOf(fix, fix.time() + 120))
+                    .collect(Collectors.joining(",", "[", "]"));
+            fixes.forEach(fix -> model.add(fix, fixes.getLast().time()));
+            // The list is sent again, as after a lost PUBACK.
+            for (int delay : List.of(0, 5)) {
+                passUntil(fixes.getLast().time() + delay);
+                PublishRule.Match rule = match(list);
+                publish(clocks.correct(rule, rule.derive(), item -> false));
+            }
+            catchUp(start + (round + 1L) * Town.ROUND - 2);
+            agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
+        }
+    }
+
+    @Test
+    void shouldCountEqualItemsOfAListButNotItsDuplicate() throws Exception {
+        long start = now().getEpochSecond();
+        String item = itemOf(trip(start, 1, new Random(1)).getFirst(), start);
+        for (int copy = 0; copy < 2; copy++) {
+            publish(match("[" + item + "," + item + "]")
+                    .derive());
+        }
+        catchUp(start + 10);
+
+        assertThat(series(List.of("van/2"), "temp", "sample", start, start + 10).findValuesAsText("count"))
+                .containsExactly("2");
+    }
+
+    @Test
+    void shouldAgreeWithTheStateOnTheAlarmOfASlowSensor() throws Exception {
+        tracker.useRules("alarms: {hot: {topic: 'town/#', raise: payload.temp > 5}}");
+        long start = now().getEpochSecond();
+        for (int minute = 0; minute < 7; minute++) {
+            boolean isSlow = minute % 6 == 0;
+            String topic = "town/garage/1/" + (isSlow ? "aux" : "main");
+            tracker.publish("garage/1", tracker.message(topic, "{\"temp\": " + (isSlow ? 9 : 1) + "}"));
+            catchUp(start + 60L * (minute + 1));
+
+            assertThat(state(Map.of("filter", "topic.endsWith('/aux') && payload.temp > 5")))
+                    .hasSize(1);
+            assertThat(agreement.events("rule", "hot", "garage/1")).containsExactly("raised");
+        }
+    }
+
+    /** Returns fixes of {@code van/2} in and around the depot, 15 s apart. */
+    private static List<Message> trip(long start, int fixes, Random random) {
+        return LongStream.range(0, fixes)
+                .mapToObj(i -> new Message(
+                        "van/2",
+                        "town/van/2/main",
+                        start + 15 * i,
+                        Optional.of(random.nextBoolean() ? 13.405 : 13.408),
+                        Map.of("temp", Optional.<Object>of(random.nextInt(12))),
+                        false,
+                        false))
+                .toList();
+    }
+
+    /** Returns the JSON that {@link #VAN_RULE} reads. */
+    private static String itemOf(Message fix, Object time) {
+        return "{\"time\": \"%s\", \"lon\": %s, \"lat\": %s, \"values\": %s}"
+                .formatted(time, fix.lon().orElseThrow(), Town.LATITUDE, fix.payload());
+    }
+
+    private PublishRule.Match match(String payload) throws Exception {
+        return Objects.requireNonNull(
+                PublishRule.parse(VAN_RULE).match(new DeviceMessage("van", UTF_8.encode(payload), "c", "", tracker.now())));
+    }
+
+    private void publish(Derivation derivation) {
+        for (Derivation.Derived item : derivation.publications()) {
+            ByteBuffer payload = item.payload().duplicate();
+            ReportedLocation at = Objects.requireNonNull(item.metadata().location());
+            tracker.publish(
+                    "van/2",
+                    tracker.message(item.topic().value(), UTF_8.decode(payload).toString())
+                            .setLocation(at.toRecord(/* shown= */ true)));
+        }
+    }
+
+    private void catchUp(long second) throws Exception {
+        passUntil(second);
+        console.update(tracker.states());
+        recorder.catchUp(tracker.publications(), events);
     }
 
     private Instant now() {

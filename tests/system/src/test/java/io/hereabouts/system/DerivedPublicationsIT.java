@@ -151,6 +151,30 @@ class DerivedPublicationsIT {
     }
 
     @Test
+    void shouldKeepTheIntervalsAndTheEqualItemsOfALoggerWhoseClockIsFast() {
+        MqttTestClient bikes = subscriber(topic("bikes/#"));
+        int now = (int) (Instant.now().getEpochSecond() - 1_700_000_000);
+
+        client().publish(
+                        topic("feed"),
+                        QOS_1,
+                        list(Stream.of(20, 20, 60, 180).map(lead -> fix("bike/logger", now + lead))));
+
+        await().until(() -> bikes.received().size() == 4);
+        List<Instant> times = eventTimes(bikes);
+        assertThat(times.getLast()).isBeforeOrEqualTo(Instant.now());
+        assertThat(times)
+                .map(time -> Duration.between(times.getFirst(), time).toMillis())
+                .containsExactly(0L, 1L, 40_000L, 160_000L);
+    }
+
+    private static List<Instant> eventTimes(MqttTestClient subscriber) {
+        return subscriber.received().stream()
+                .map(message -> Instant.parse(propertyValues(message, "event-time").getFirst()))
+                .toList();
+    }
+
+    @Test
     void shouldRefuseAListOfForbiddenItemsOnlyIfTheClientCanBeTold() {
         MqttTestClient originals = subscriber(topic("feed"));
         MqttTestClient device = client();

@@ -47,6 +47,20 @@ public record Metadata(
     public Metadata dated(long millis) {
         OptionalLong other = OptionalLong.of(millis);
         ReportedLocation at = location != null && location.time().equals(time) ? location.dated(other) : location;
+        return withTimes(other, at);
+    }
+
+    /** Returns these values with the event time and the time of the fix both moved by some milliseconds. */
+    Metadata shifted(long millis) {
+        ReportedLocation at = location == null ? null : location.dated(plus(location.time(), millis));
+        return withTimes(plus(time, millis), at);
+    }
+
+    private static OptionalLong plus(OptionalLong time, long millis) {
+        return time.isEmpty() ? time : OptionalLong.of(time.getAsLong() + millis);
+    }
+
+    private Metadata withTimes(OptionalLong other, @Nullable ReportedLocation at) {
         return new Metadata(
                 entity, at, other, geofence, expires, hasRejectedPosition, hasInvalidPosition, missing, messageId);
     }

@@ -1,5 +1,6 @@
 package io.hereabouts.rules.device;
 
+import com.google.common.hash.Hashing;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.util.List;
@@ -92,6 +93,14 @@ public final class PublishRule {
         /** Returns when the message was received, in milliseconds since 1970. */
         public long arrival() {
             return message.arrival();
+        }
+
+        /** Returns a hash that names the clock by which this rule dates an entity; the id is empty if there is none. */
+        long clockOf(String entity) {
+            String device = entity.isEmpty() ? '\0' + message.client() + '\0' + message.topic() : entity;
+            return Hashing.sipHash24()
+                    .hashUnencodedChars(pattern() + '\0' + device)
+                    .asLong();
         }
 
         /** Returns whether the rule has {@code to}. It then leaves the message as it is, and derives publications. */

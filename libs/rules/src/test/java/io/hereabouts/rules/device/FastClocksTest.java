@@ -1,0 +1,98 @@
+package io.hereabouts.rules.device;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.rules.device.Derivation.Derived;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** All times are in seconds after {@link #START}. */
+class FastClocksTest {
+
+    private static final long START = 1_700_000_000;
+    private static final String RULE = """
+            {topic: in, each: payload, to: out, entity: van, time: item.t, location: {lon: item.x, lat: item.x}}""";
+
+    private final FastClocks clocks = new FastClocks();
+    private boolean isForbidden;
+
+    @Test
+    void shouldMoveAllItemsBackIfTheNewestIsAhead() throws Exception {
+        assertThat(send(0, -60, 20, 60, 120)).containsExactly(-180.0, -100.0, -60.0, 0.0);
+    }
+
+    @Test
+    void shouldLeaveTheListsOfARightClockAsTheyAre() throws Exception {
+        assertThat(send(0, -60, 18)).containsExactly(-60.0, 18.0);
+        assertThat(send(10, -900, -800)).containsExactly(-900.0, -800.0);
+        assertThat(send(60, 18, 18.5, 40)).containsExactly(18.0, 18.5, 40.0);
+    }
+
+    @Test
+    void shouldMoveLaterListsEquallyFarDespiteTheirDelays() throws Exception {
+        assertThat(send(5, 110, 120)).containsExactly(-5.0, 5.0);
+        assertThat(send(20, 120, 130, 140)).containsExactly(5.0, 15.0, 25.0);
+        assertThat(send(45, 150)).containsExactly(35.0);
+    }
+
+    @Test
+    void shouldGiveAListThatIsSentAgainTheSameTimes() throws Exception {
+        List<Double> first = send(0, 60, 120);
+
+        assertThat(send(300, 60, 120)).isEqualTo(first);
+    }
+
+    @Test
+    void shouldKeepTheOrderOfABufferThatComesInSeveralLists() throws Exception {
+        assertThat(send(0, -100, -40)).containsExactly(-100.0, -40.0);
+        assertThat(send(0, 0, 40, 100, 120)).containsExactly(-39.999, -39.998, -20.0, 0.0);
+    }
+
+    @Test
+    void shouldBelieveAClockThatHasBeenCorrected() throws Exception {
+        assertThat(send(0, 60, 120)).containsExactly(-60.0, 0.0);
+        assertThat(send(60, 30, 60)).containsExactly(30.0, 60.0);
+    }
+
+    @Test
+    void shouldLeaveForecastsAndTheItemsOfAnUnsetClockAsTheyAre() throws Exception {
+        assertThat(send(0, 0, 3_600, 86_400)).containsExactly(0.0, 3_600.0, 86_400.0);
+        assertThat(send(0, 600)).containsExactly(600.0);
+        assertThat(send(0, -1e9, 60, 120)).containsExactly(-1e9, -60.0, 0.0);
+    }
+
+    @Test
+    void shouldLearnNothingFromAForbiddenList() throws Exception {
+        isForbidden = true;
+        assertThat(send(0, 60, 120)).containsExactly(60.0, 120.0);
+        isForbidden = false;
+
+        assertThat(send(10, 60, 120)).containsExactly(-50.0, 10.0);
+    }
+
+    /** Returns the corrected times of a list, which must also be those of its fixes. */
+    private List<Double> send(long arrival, double... times) throws Exception {
+        String list = Arrays.stream(times)
+                .mapToObj(time -> "{\"x\": 1, \"t\": \"%s\"}".formatted(Instant.ofEpochMilli(millis(time))))
+                .collect(Collectors.joining(",", "[", "]"));
+        PublishRule.Match rule = Objects.requireNonNull(PublishRule.parse(RULE)
+                .match(new DeviceMessage("in", UTF_8.encode(list), "c", "", (START + arrival) * 1_000)));
+        List<Metadata> items = clocks.correct(rule, rule.derive(), item -> isForbidden).publications().stream()
+                .map(Derived::metadata)
+                .toList();
+        assertThat(items)
+                .allMatch(item -> Objects.requireNonNull(item.location()).time().equals(item.time()));
+        return items.stream()
+                .map(item -> (item.time().orElseThrow() - millis(0)) / 1_000.0)
+                .toList();
+    }
+
+    private static long millis(double seconds) {
+        return Math.round((START + seconds) * 1_000);
+    }
+}
