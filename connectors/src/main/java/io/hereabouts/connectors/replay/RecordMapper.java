@@ -9,6 +9,7 @@ import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -77,7 +78,9 @@ public final class RecordMapper {
                 record.partition(),
                 partition -> new RowMapper(mapping, EventWindow.ALL, 0, record.topic() + "-" + partition));
         try {
-            RowMapper.Result result = mapper.map(new RowMapper.Row(record.offset(), value, json(value), kafka(record)));
+            boolean isReplayed = properties.contains(ReplayedProperty.mark(names));
+            RowMapper.Result result =
+                    mapper.map(new RowMapper.Row(record.offset(), value, json(value), kafka(record), isReplayed));
             long now = System.currentTimeMillis();
             List<Mapped> publications = result.readings.stream()
                     .filter(each -> !each.hasEnded(now))

@@ -78,9 +78,10 @@ public final class Replay {
     private static void checkFiles(ReplayConfig config) throws IOException {
         List<DamagedFileException> damaged = new ArrayList<>();
         for (Path file : config.files()) {
-            try {
-                RowReader.open(file, 0, config.mapping(), EventWindow.ALL, RowReader.Listener.NONE)
-                        .close();
+            try (RowReader rows = RowReader.open(file, 0, config.mapping(), EventWindow.ALL, RowReader.Listener.NONE)) {
+                if (config.mapping().zone() == null) {
+                    rows.checkZone();
+                }
             } catch (DamagedFileException e) {
                 damaged.add(e);
             }

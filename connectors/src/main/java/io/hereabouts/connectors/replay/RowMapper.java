@@ -36,9 +36,10 @@ final class RowMapper {
      * @param bytes the text of the line in UTF-8, or the value of the record
      * @param json the decoded bytes; a missing node if the mapping is to decode them
      * @param kafka the variable {@code kafka}; a missing node for a line
+     * @param isReplayed whether the row is history, whose local times need a zone
      */
     @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
-    record Row(long number, byte[] bytes, JsonNode json, JsonNode kafka) {}
+    record Row(long number, byte[] bytes, JsonNode json, JsonNode kafka, boolean isReplayed) {}
 
     /** The outcome of a row. Only a mapping with {@code each} gives several readings, or readings and a problem. */
     static final class Result {
@@ -64,6 +65,7 @@ final class RowMapper {
     private final int file;
     private final PublicationIds ids;
     private final LocalTimes localTimes;
+    private boolean hasMissedZone;
 
     /**
      * @param file the position of the file among the replayed files
@@ -101,6 +103,11 @@ final class RowMapper {
             add(derived, input, result);
         }
         return result;
+    }
+
+    /** Returns whether a row has been refused because it has a local time, and the mapping names no zone. */
+    boolean hasMissedZone() {
+        return hasMissedZone;
     }
 
     private void add(Derived derived, Input input, Result result) {
@@ -172,6 +179,12 @@ final class RowMapper {
         @Override
         public JsonNode variable(String name) {
             return name.equals("kafka") ? row.kafka : row.json;
+        }
+
+        @Override
+        public Optional<ZoneId> defaultZone() {
+            hasMissedZone |= row.isReplayed;
+            return row.isReplayed ? Optional.empty() : MappingInput.super.defaultZone();
         }
 
         @Override

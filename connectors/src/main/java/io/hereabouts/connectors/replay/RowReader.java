@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowReader implements Readings {
 
+    /** The lines among which {@link #checkZone} looks for the first valid row. */
+    private static final int CHECKED_LINES = 100;
+
     private final Path file;
     private final Lines lines;
     private final RowMapping mapping;
@@ -111,6 +114,30 @@ final class RowReader implements Readings {
         }
     }
 
+    /**
+     * Reads up to the first valid row. The reader must not be used afterwards.
+     *
+     * @throws InvalidFileException if a row has a local time, and the mapping names no zone
+     */
+    void checkZone() throws IOException {
+        while (pending.isEmpty() && lines.number() < CHECKED_LINES) {
+            try {
+                byte[] line = read();
+                if (line == null) {
+                    return;
+                }
+                convert(line);
+            } catch (BadLineException e) {
+                if (mapper.hasMissedZone()) {
+                    throw new InvalidFileException(file, "line " + lines.number() + ": " + e.getMessage());
+                }
+            } catch (DamagedFileException e) {
+                // The replay reports the damage when it gets there.
+                return;
+            }
+        }
+    }
+
     private @Nullable ReplayedReading nextReading() throws IOException {
         while (pending.isEmpty()) {
             byte[] line = read();
@@ -161,7 +188,7 @@ final class RowReader implements Readings {
             ofName.forEach(object::put);
         }
         RowMapper.Result result = mapper.map(new RowMapper.Row(
-                lines.number(), text.getBytes(StandardCharsets.UTF_8), row, MissingNode.getInstance()));
+                lines.number(), text.getBytes(StandardCharsets.UTF_8), row, MissingNode.getInstance(), /* isReplayed= */ true));
         pending.addAll(result.readings);
         result.outside.forEach(listener::outside);
         result.warnings.forEach(warning -> listener.warning(file, lines.number(), warning));

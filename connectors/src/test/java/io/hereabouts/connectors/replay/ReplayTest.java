@@ -189,10 +189,31 @@ class ReplayTest extends InMemoryReplay {
         "{/a} {/b}, dd.MM.yyyy H.mm, '01.03.2024 , 8.30', 2024-03-01T08:30:00Z"
     })
     void shouldReadTimesFromColumnsOfDigits(String time, String format, String row, Instant expected) throws Exception {
-        run(config(
-                file("a.csv", "a,b", row), "{entity: e, to: t, time: '%s', time-format: %s}".formatted(time, format)));
+        String keys = format.startsWith("epoch") ? format : format + ", time-zone: UTC";
+        run(config(file("a.csv", "a,b", row), "{entity: e, to: t, time: '%s', time-format: %s}".formatted(time, keys)));
 
         assertThat(sink.sent.get(0).publication().getEventTime()).isEqualTo(expected.toEpochMilli());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2024-03-01 08:00,", "1709280000,2999-03-01 08:00"})
+    void shouldSendNothingIfAFileHasLocalTimesAndTheMappingNoZone(String row) throws Exception {
+        List<Path> files = List.of(file("a.csv", "at,end", "1,"), file("b.csv", "at,end", "", "never,", row));
+        RowMapping mapping = RowMapping.parse("{entity: e, to: t, time: /at, expires: /end}");
+
+        assertThatThrownBy(() -> run(ReplayConfig.of(files, mapping).withTemporary(directory)))
+                .isInstanceOf(InvalidFileException.class)
+                .hasMessageContainingAll("b.csv: line 4", "03-01T08:00 has no offset from UTC; add time-zone");
+        assertThat(sink.sent).isEmpty();
+    }
+
+    @Test
+    void shouldSkipALocalTimeAmongTimesWithAnOffsetIfTheMappingHasNoZone() throws Exception {
+        run(config(
+                file("a.csv", "at", "2024-03-01T08:00:00Z", "2024-03-01T09:00:00"), "{entity: e, to: t, time: /at}"));
+
+        assertThat(sink.sent).hasSize(1);
+        assertThat(bad).singleElement().asString().startsWith("a.csv:3 time: 2024-03-01T09:00 has no offset");
     }
 
     @Test

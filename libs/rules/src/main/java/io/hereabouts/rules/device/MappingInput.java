@@ -5,6 +5,8 @@ import io.hereabouts.model.entity.EntityId;
 import java.nio.ByteBuffer;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The input of a {@link Mapping}: an MQTT message, a row of a file, or a Kafka record. */
@@ -18,6 +20,11 @@ public interface MappingInput {
      * decoded already may also supply {@code payload}, and the mapping then does not decode the bytes.
      */
     JsonNode variable(String name);
+
+    /** Returns the zone of a local time if the mapping names none, or empty if such a time is to be refused. */
+    default Optional<ZoneId> defaultZone() {
+        return Optional.of(ZoneOffset.UTC);
+    }
 
     /**
      * Converts a local time to milliseconds since 1970. Daylight saving time makes some local times ambiguous, and

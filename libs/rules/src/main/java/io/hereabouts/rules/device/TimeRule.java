@@ -7,7 +7,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key {@code time} or {@code expires} of a mapping, which extracts a time from a message. Both keys use the same
  * {@code time-format} and {@code time-zone}. Immutable.
+ *
+ * @param zone null if the mapping names none
  */
-record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
+record TimeRule(
+        RuleValue value, TimeFormat format, @Nullable ZoneId zone) {
 
     /**
      * Parses the key with its format and zone. Returns empty if the key is absent or invalid.
@@ -25,7 +27,7 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
      */
     static Optional<TimeRule> read(StrictObject written, String key, Scope scope) {
         TimeFormat format = written.parsed("time-format", TimeFormat::of).orElse(TimeFormat.AUTO);
-        ZoneId zone = written.parsed("time-zone", TimeFormat::zone).orElse(ZoneOffset.UTC);
+        ZoneId zone = written.parsed("time-zone", TimeFormat::zone).orElse(null);
         if (written.has("time-zone") && !format.hasLocalTimes()) {
             written.problem("time-zone", format + " needs none");
         }
@@ -49,7 +51,7 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
         }
         TemporalAccessor time = parse(value.text(evaluation).strip());
         Instant end = time instanceof LocalDateTime local
-                ? local.atZone(zone).withLaterOffsetAtOverlap().toInstant()
+                ? local.atZone(zoneOf(local, evaluation)).withLaterOffsetAtOverlap().toInstant()
                 : (Instant) time;
         return OptionalLong.of(end.toEpochMilli());
     }
@@ -59,11 +61,22 @@ record TimeRule(RuleValue value, TimeFormat format, ZoneId zone) {
         TemporalAccessor time = parse(value.text(evaluation).strip());
         try {
             return time instanceof LocalDateTime local
-                    ? evaluation.input.toMillis(local, zone, entity)
+                    ? evaluation.input.toMillis(local, zoneOf(local, evaluation), entity)
                     : ((Instant) time).toEpochMilli();
         } catch (DateTimeException e) {
             throw MissingValueException.rejection(String.valueOf(e.getMessage()));
         }
+    }
+
+    private ZoneId zoneOf(LocalDateTime local, Evaluation evaluation) throws MissingValueException {
+        if (zone != null) {
+            return zone;
+        }
+        return evaluation
+                .input
+                .defaultZone()
+                .orElseThrow(() -> new MissingValueException(local + " has no offset from UTC; add time-zone to the"
+                        + " mapping, such as Europe/Berlin or UTC"));
     }
 
     private TemporalAccessor parse(String text) throws MissingValueException {
