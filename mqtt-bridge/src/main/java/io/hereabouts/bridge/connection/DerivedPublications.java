@@ -12,6 +12,7 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.FastClocks;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.mqtt.ConsoleClientIds;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
@@ -42,6 +43,7 @@ final class DerivedPublications {
     private final RuleProblems problems;
     private final Refusals refusals;
     private final EdgeMetrics metrics;
+    private final ZoneErrors zoneErrors = new ZoneErrors();
     private final FastClocks fastClocks = new FastClocks();
 
     DerivedPublications(UserPropertyNames names, RuleProblems problems, Refusals refusals, EdgeMetrics metrics) {
@@ -82,8 +84,13 @@ final class DerivedPublications {
         derivation
                 .problems()
                 .forEach(one -> leaveOut(original, one.index(), one.items(), one.key() + ": " + one.reason()));
-        if (!isReplayed && rule.splits()) {
-            derivation = fastClocks.correct(rule, derivation, isForbidden);
+        if (!isReplayed) {
+            derivation = zoneErrors.correct(
+                    rule,
+                    derivation,
+                    isForbidden,
+                    error -> problems.noteWrongZone(rule, message.topic(), client.id(), error));
+            derivation = rule.splits() ? fastClocks.correct(rule, derivation, isForbidden) : derivation;
         }
         List<Derived> all = derivation.publications();
         for (Derived one : all) {

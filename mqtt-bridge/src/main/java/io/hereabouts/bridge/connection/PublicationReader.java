@@ -26,6 +26,7 @@ import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -96,6 +97,7 @@ final class PublicationReader {
     private final Devices devices;
     private final UnrecognizedMessages unrecognized;
     private final FirstCopyTimes firstCopies = new FirstCopyTimes();
+    private final ZoneErrors zoneErrors = new ZoneErrors();
 
     PublicationReader(
             EdgeConfig config,
@@ -149,7 +151,23 @@ final class PublicationReader {
             throw e;
         }
         noteValues(client, message, rule);
-        return datedLikeFirstCopy(authorized);
+        return datedLikeFirstCopy(rule == null ? authorized : withoutZoneError(authorized, rule));
+    }
+
+    /** Corrects a local time that the rule reads in the wrong zone. Only an authorized message may set a clock. */
+    private Authorized withoutZoneError(Authorized authorized, PublishRule.Match rule) {
+        Metadata read = authorized.ofRule();
+        Client client = authorized.client();
+        ApplicationMessage message = authorized.message();
+        if (!read.zoneDoubts().exist() || authorized.isReplayed() || isSent(message, "time")) {
+            return authorized;
+        }
+        Metadata corrected = zoneErrors.correct(
+                rule,
+                authorized.key(),
+                read,
+                error -> devices.problems().noteWrongZone(rule, message.topic(), client.id(), error));
+        return new Authorized(client, message, authorized.key(), corrected, /* isReplayed= */ false, authorized.scope());
     }
 
     private void noteValues(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule) {

@@ -15,9 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The problems of publish rules on this edge: the items that a rule has left out, and the values that it keeps missing.
- * A problem has its latest reason, and is forgotten when the rules change, or after an hour in which it has not
- * occurred. The reasons can quote payloads, so only administrators may see them. Thread-safe.
+ * The problems of publish rules on this edge: the items that a rule has left out, the values that it keeps missing, and
+ * the local times that it reads in the wrong zone. A problem has its latest reason, and is forgotten when the rules
+ * change, or after an hour in which it has not occurred. The reasons can quote payloads, so only administrators may see
+ * them. Thread-safe.
  */
 public final class RuleProblems {
 
@@ -42,7 +43,11 @@ public final class RuleProblems {
     /** The keys of a rule that are watched. A time and an accuracy are optional for many devices. */
     private static final List<String> VALUES = List.of("entity", "location", "geofence", "expires");
 
-    /** @param value one of {@link #VALUES}; null for the items that were left out */
+    private static final String TIME_ZONE = "time-zone";
+    private static final String WRONG_ZONE = "reads local times in the wrong zone, and corrects them by their arrival;"
+            + " set its key 'time-zone' to the name of a zone, such as Europe/Berlin";
+
+    /** @param value one of {@link #VALUES}, or {@link #TIME_ZONE}; null for the items that were left out */
     private record Key(String pattern, @Nullable String value) {}
 
     private record Latest(
@@ -62,15 +67,17 @@ public final class RuleProblems {
         String describe(@Nullable String value) {
             String problem = value == null
                     ? "has left out " + (count == 1 ? "1 item" : count + " items")
-                    : "finds no %s in its %s; check its key '%s'"
-                            .formatted(
-                                    switch (value) {
-                                        case "location" -> "position";
-                                        case "expires" -> "expiry";
-                                        default -> value;
-                                    },
-                                    count == 1 ? "last message" : "recent messages",
-                                    value);
+                    : value.equals(TIME_ZONE)
+                            ? WRONG_ZONE
+                            : "finds no %s in its %s; check its key '%s'"
+                                    .formatted(
+                                            switch (value) {
+                                                case "location" -> "position";
+                                                case "expires" -> "expiry";
+                                                default -> value;
+                                            },
+                                            count == 1 ? "last message" : "recent messages",
+                                            value);
             return "%s. The latest was %s on %s from client %s at %s: %s"
                     .formatted(
                             problem,
@@ -147,6 +154,18 @@ public final class RuleProblems {
         }
     }
 
+    /**
+     * Records that a rule has read a local time in the wrong zone.
+     *
+     * @param error the milliseconds by which the time is ahead; negative if it is behind
+     */
+    public void noteWrongZone(PublishRule.Match rule, String topic, String client, long error) {
+        long minutes = Duration.ofMillis(error).abs().toMinutes();
+        String reason = "its time is " + minutes / 60 + (minutes % 60 == 0 ? "" : ".5") + " h "
+                + (error < 0 ? "behind" : "ahead");
+        addMiss(new Key(rule.pattern(), TIME_ZONE), topic, client, /* index= */ null, reason);
+    }
+
     /** A message with a geofence needs its location even without an entity. */
     private static boolean lacksEntityKey(PublishRule.Match rule, Metadata read) {
         return !rule.isAboutEntity()
@@ -190,6 +209,7 @@ public final class RuleProblems {
     /** One thread can record a miss just after another one has found the value. */
     private boolean hasEnded(Key key) {
         AtomicLongArray tolerance = tolerances.get(key.pattern());
-        return key.value() != null && (tolerance == null || tolerance.get(VALUES.indexOf(key.value())) >= 0);
+        int value = key.value() == null ? -1 : VALUES.indexOf(key.value());
+        return value >= 0 && (tolerance == null || tolerance.get(value) >= 0);
     }
 }

@@ -103,6 +103,16 @@ class RuleProblemsTest {
     }
 
     @Test
+    void shouldNameTheKeyOfAWrongZone() throws Exception {
+        var message = new DeviceMessage("gps", UTF_8.encode("{}"), "c", "", now.toEpochMilli());
+
+        problems.noteWrongZone(
+                Objects.requireNonNull(PublishRule.parse(LOCATED).match(message)), "gps", "c", -12_600_000);
+
+        assertThat(problems.list().getFirst().text()).contains("set its key 'time-zone'", "its time is 3.5 h behind");
+    }
+
+    @Test
     void shouldJudgeChangedRulesAnew() throws Exception {
         PublishRule rule = PublishRule.parse("{topic: gps, entity: '{/id}'}");
         receive(rule, "{'id': 7}");

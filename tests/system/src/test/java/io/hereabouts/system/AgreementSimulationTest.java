@@ -22,6 +22,7 @@ import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.FastClocks;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -39,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -197,9 +199,8 @@ class AgreementSimulationTest implements Agreement.Api {
         long start = now().getEpochSecond();
         for (int round = 0; round < 4; round++) {
             List<Message> fixes = trip(start + (long) round * Town.ROUND, 8, random);
-            String list = fixes.stream()
-                    .map(fix -> itemOf(fix, fix.time() + 120))
-                    .collect(Collectors.joining(",", "[", "]"));
+            String list =
+                    fixes.stream().map(fix -> itemOf(fix, fix.time() + 120)).collect(Collectors.joining(",", "[", "]"));
             fixes.forEach(fix -> model.add(fix, fixes.getLast().time()));
             // The list is sent again, as after a lost PUBACK.
             for (int delay : List.of(0, 5)) {
@@ -213,12 +214,32 @@ class AgreementSimulationTest implements Agreement.Api {
     }
 
     @Test
+    void shouldAgreeOnLocalTimesThatARuleReadsAsUtc() throws Exception {
+        ZoneErrors errors = new ZoneErrors();
+        long start = now().getEpochSecond();
+        List<Message> fixes = trip(start, 16, new Random(1));
+        for (Message fix : fixes) {
+            passUntil(fix.time());
+            LocalDateTime local = LocalDateTime.ofEpochSecond(fix.time(), 0, ZoneOffset.ofHours(-6));
+            PublishRule.Match rule = match("[" + itemOf(fix, local) + "]");
+            Derivation corrected = errors.correct(rule, rule.derive(), item -> false, error -> {});
+            // Nothing tells the first message from an old one, so it is left out of the comparison.
+            if (fix.time() > start) {
+                publish(corrected);
+                model.add(fix, fix.time());
+            }
+        }
+        catchUp(start + 2L * Town.ROUND - 2);
+
+        agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
+    }
+
+    @Test
     void shouldCountEqualItemsOfAListButNotItsDuplicate() throws Exception {
         long start = now().getEpochSecond();
         String item = itemOf(trip(start, 1, new Random(1)).getFirst(), start);
         for (int copy = 0; copy < 2; copy++) {
-            publish(match("[" + item + "," + item + "]")
-                    .derive());
+            publish(match("[" + item + "," + item + "]").derive());
         }
         catchUp(start + 10);
 
@@ -263,8 +284,8 @@ class AgreementSimulationTest implements Agreement.Api {
     }
 
     private PublishRule.Match match(String payload) throws Exception {
-        return Objects.requireNonNull(
-                PublishRule.parse(VAN_RULE).match(new DeviceMessage("van", UTF_8.encode(payload), "c", "", tracker.now())));
+        return Objects.requireNonNull(PublishRule.parse(VAN_RULE)
+                .match(new DeviceMessage("van", UTF_8.encode(payload), "c", "", tracker.now())));
     }
 
     private void publish(Derivation derivation) {

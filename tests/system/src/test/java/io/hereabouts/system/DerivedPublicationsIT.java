@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +72,7 @@ class DerivedPublicationsIT {
                 expires: item.end
               - {topic: '{site}/air/{id}', to: '{site}/readings/{id}', entity: 'air/{id}', fields: {pm10: double(text)}}
               - {topic: '{site}/readings/ice', entity: air/ice, geofence: '{/area}', expires: /end}
+              - {topic: '{site}/readings/local', entity: air/local, time: /t}
               - {topic: '{site}/readings/large', entity: '{payload.id}'}
               - {topic: '{site}/bikes/#', to: '{site}/readings/again', entity: air/again}
             """;
@@ -168,9 +171,27 @@ class DerivedPublicationsIT {
                 .containsExactly(0L, 1L, 40_000L, 160_000L);
     }
 
+    @Test
+    void shouldCorrectLocalTimesThatAreSteadilyOffWithAndWithoutAList() {
+        MqttTestClient items = subscriber(topic("bikes/#"));
+        MqttTestClient messages = subscriber(topic("readings/local"));
+        MqttTestClient device = client();
+        Instant began = Instant.now();
+
+        await().untilAsserted(() -> {
+            String fix = "{\"id\": \"bike/local\", \"lon\": 13.4, \"lat\": 52.5, \"t\": \"%s\"}"
+                    .formatted(LocalDateTime.now(ZoneOffset.ofHours(-6)));
+            device.publish(topic("feed"), QOS_1, "[" + fix + "]");
+            device.publish(topic("readings/local"), QOS_1, fix);
+            assertThat(eventTimes(items)).anyMatch(began::isBefore);
+            assertThat(eventTimes(messages)).anyMatch(began::isBefore);
+        });
+    }
+
     private static List<Instant> eventTimes(MqttTestClient subscriber) {
         return subscriber.received().stream()
-                .map(message -> Instant.parse(propertyValues(message, "event-time").getFirst()))
+                .map(message ->
+                        Instant.parse(propertyValues(message, "event-time").getFirst()))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.hereabouts.model.event;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * The rule for the time of a message, which edges, trackers and recorders share. A message has the time that its device
@@ -20,6 +21,11 @@ public final class MessageTime {
 
     /** A clock that was never set shows 1970, 1980 or 2000. After a GPS week rollover, it is 1,024 weeks behind. */
     private static final long MAX_BEHIND = Duration.ofDays(1_000 * 7).toMillis();
+
+    private static final long MAX_OFFSET = Duration.ofHours(14).toMillis();
+
+    /** How far the delay of a message and the error of its clock may move a local time from its zone's offset. */
+    private static final long OFFSET_TOLERANCE = Duration.ofMinutes(2).toMillis();
 
     private MessageTime() {}
 
@@ -45,6 +51,18 @@ public final class MessageTime {
     /** Returns whether a live message is dated at most 30 s after its arrival, and less than 1,000 weeks before it. */
     public static boolean isPlausible(long reported, long arrival) {
         return !isAhead(reported, arrival) && reported > arrival - MAX_BEHIND;
+    }
+
+    /**
+     * Returns the milliseconds by which the zone of a current local time is ahead of the zone in which it was read.
+     * Returns empty unless the time differs from its arrival by about a multiple of the step, up to 14 hours.
+     */
+    public static OptionalLong zoneError(long reported, long arrival, Duration step) {
+        long ahead = reported - arrival;
+        long error = Math.round((double) ahead / step.toMillis()) * step.toMillis();
+        return Math.abs(ahead - error) > OFFSET_TOLERANCE || Math.abs(error) > MAX_OFFSET
+                ? OptionalLong.empty()
+                : OptionalLong.of(error);
     }
 
     /** Returns whether a time is more than {@link #MAX_AHEAD} after the present. */

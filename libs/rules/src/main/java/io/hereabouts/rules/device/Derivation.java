@@ -141,7 +141,8 @@ public record Derivation(
                         false,
                         false,
                         Map.of(),
-                        null),
+                        null,
+                        Metadata.ZoneDoubts.NONE),
                 /* hasOwnTime= */ false,
                 /* hasValues= */ false,
                 Map.of());

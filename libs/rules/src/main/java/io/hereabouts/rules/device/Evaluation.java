@@ -41,6 +41,9 @@ final class Evaluation {
     /** Whether {@link #time} comes from the current item alone. */
     boolean hasOwnTime;
 
+    /** Whether the last time that was read is a local time, for which the mapping has no zone or only an offset. */
+    boolean isZoneInDoubt;
+
     /** Whether a value has been read from outside the current item, since this field was last reset. */
     boolean hasReadPayload;
 

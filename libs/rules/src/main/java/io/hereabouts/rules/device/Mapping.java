@@ -262,6 +262,7 @@ public final class Mapping {
         } catch (MissingValueException e) {
             missing.put("time", e.reason());
         }
+        boolean isTimeInDoubt = millis.isPresent() && evaluation.isZoneInDoubt;
         evaluation.hasOwnTime = millis.isPresent() && (each == null || !evaluation.hasReadPayload);
         try {
             if (at != null) {
@@ -276,6 +277,8 @@ public final class Mapping {
             isRejected = true;
             missing.put("location", e.reason());
         }
+        var doubts = new Metadata.ZoneDoubts(
+                isTimeInDoubt, at != null && at.time().isPresent() && evaluation.isZoneInDoubt);
         String fence = null;
         try {
             fence = geofence == null ? null : geofenceText(geofence.of(evaluation));
@@ -288,7 +291,7 @@ public final class Mapping {
         } catch (MissingValueException e) {
             missing.put("expires", e.reason());
         }
-        return new Metadata(id, at, millis, fence, end, isRejected, isInvalid, missing, messageId(evaluation));
+        return new Metadata(id, at, millis, fence, end, isRejected, isInvalid, missing, messageId(evaluation), doubts);
     }
 
     /** Returns the id of the message and the position of the item, so that equal items of one list remain two. */

@@ -31,7 +31,17 @@ public record Metadata(
         boolean hasRejectedPosition,
         boolean hasInvalidPosition,
         Map<String, String> missing,
-        @Nullable String messageId) {
+        @Nullable String messageId,
+        ZoneDoubts zoneDoubts) {
+
+    /** Which times were written without an offset, and have been read as UTC or with a fixed offset. */
+    public record ZoneDoubts(boolean ofTime, boolean ofFix) {
+        static final ZoneDoubts NONE = new ZoneDoubts(false, false);
+
+        public boolean exist() {
+            return ofTime || ofFix;
+        }
+    }
 
     /** The metadata of a message that no rule describes. */
     public static final Metadata NONE = of(null);
@@ -40,7 +50,16 @@ public record Metadata(
 
     static Metadata of(@Nullable EntityId entity) {
         return new Metadata(
-                entity, null, OptionalLong.empty(), null, OptionalLong.empty(), false, false, Map.of(), null);
+                entity,
+                null,
+                OptionalLong.empty(),
+                null,
+                OptionalLong.empty(),
+                false,
+                false,
+                Map.of(),
+                null,
+                ZoneDoubts.NONE);
     }
 
     /** Returns these values with another event time. A fix that has a time of its own keeps it. */
@@ -56,13 +75,37 @@ public record Metadata(
         return withTimes(plus(time, millis), at);
     }
 
+    /** Returns the event time if its zone is in doubt, or else the time of the fix if that is. */
+    OptionalLong timeInDoubt() {
+        if (zoneDoubts.ofTime()) {
+            return time;
+        }
+        return zoneDoubts.ofFix() && location != null ? location.time() : OptionalLong.empty();
+    }
+
+    /** Returns these values with the times whose zone is in doubt moved back by some milliseconds. */
+    Metadata withoutZoneError(long error) {
+        return withTimes(
+                zoneDoubts.ofTime() ? plus(time, -error) : time,
+                zoneDoubts.ofFix() && location != null ? location.dated(plus(location.time(), -error)) : location);
+    }
+
     private static OptionalLong plus(OptionalLong time, long millis) {
         return time.isEmpty() ? time : OptionalLong.of(time.getAsLong() + millis);
     }
 
     private Metadata withTimes(OptionalLong other, @Nullable ReportedLocation at) {
         return new Metadata(
-                entity, at, other, geofence, expires, hasRejectedPosition, hasInvalidPosition, missing, messageId);
+                entity,
+                at,
+                other,
+                geofence,
+                expires,
+                hasRejectedPosition,
+                hasInvalidPosition,
+                missing,
+                messageId,
+                zoneDoubts);
     }
 
     /**

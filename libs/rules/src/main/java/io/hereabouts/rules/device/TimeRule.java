@@ -7,6 +7,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.TemporalAccessor;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,7 +52,9 @@ record TimeRule(
         }
         TemporalAccessor time = parse(value.text(evaluation).strip());
         Instant end = time instanceof LocalDateTime local
-                ? local.atZone(zoneOf(local, evaluation)).withLaterOffsetAtOverlap().toInstant()
+                ? local.atZone(zoneOf(local, evaluation))
+                        .withLaterOffsetAtOverlap()
+                        .toInstant()
                 : (Instant) time;
         return OptionalLong.of(end.toEpochMilli());
     }
@@ -59,6 +62,8 @@ record TimeRule(
     /** Returns the time of a message about an entity, in milliseconds since 1970. */
     long millis(Evaluation evaluation, @Nullable EntityId entity) throws MissingValueException {
         TemporalAccessor time = parse(value.text(evaluation).strip());
+        // A fixed offset, as in a guessed rule, is wrong for half of the year where the clocks change.
+        evaluation.isZoneInDoubt = time instanceof LocalDateTime && (zone == null || zone instanceof ZoneOffset);
         try {
             return time instanceof LocalDateTime local
                     ? evaluation.input.toMillis(local, zoneOf(local, evaluation), entity)

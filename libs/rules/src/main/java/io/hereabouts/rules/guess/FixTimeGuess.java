@@ -1,5 +1,6 @@
 package io.hereabouts.rules.guess;
 
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.table.JsonColumns;
 import io.hereabouts.table.TableSample;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,9 +34,7 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
     private static final int MAX_CANDIDATES = 8;
     private static final Pattern MAYBE_TIME = Pattern.compile("\\d[\\w ./:+-]{9,40}");
     private static final Duration RECENT = Duration.ofDays(1);
-    private static final long OFFSET_STEP_SECONDS = 15 * 60;
-    private static final long MAX_OFFSET_SECONDS = 14 * 3_600;
-    private static final long TOLERANCE_SECONDS = 120;
+    private static final Duration OFFSET_STEP = Duration.ofMinutes(15);
 
     /** Chooses the first field with a recent time, or else the field with the latest time before the arrival. */
     static Optional<FixTimeGuess> of(Example example) {
@@ -98,14 +98,16 @@ record FixTimeGuess(String column, TimeGuess format, TemporalAccessor time, Dura
             doubts.add("The date could also have the month first. Check \"time-format\".");
         }
         if (format.isLocal()) {
-            long ahead = -age.toSeconds();
-            long offset = Math.round((double) ahead / OFFSET_STEP_SECONDS) * OFFSET_STEP_SECONDS;
-            if (Math.abs(ahead - offset) > TOLERANCE_SECONDS || Math.abs(offset) > MAX_OFFSET_SECONDS) {
+            long arrival = example.at().toEpochMilli();
+            OptionalLong offset = MessageTime.zoneError(arrival - age.toMillis(), arrival, OFFSET_STEP);
+            if (offset.orElse(0) == 0) {
                 doubts.add("The time has no offset, so the rule reads it as UTC. If it is local, add \"time-zone\".");
-            } else if (offset != 0) {
-                rule.put("time-zone", ZoneOffset.ofTotalSeconds((int) offset).getId());
-                doubts.add("The time has no offset, and \"time-zone\" is estimated from the arrival of the message. If"
-                        + " the device follows daylight saving time, name its zone instead, such as Europe/Berlin.");
+            } else {
+                ZoneOffset zone = ZoneOffset.ofTotalSeconds((int) (offset.getAsLong() / 1_000));
+                rule.put("time-zone", zone.getId());
+                doubts.add("The time has no offset, and \"time-zone\" is estimated as " + zone + " from the arrival of"
+                        + " the message. If the device follows daylight saving time, name its zone instead, such as"
+                        + " Europe/Berlin.");
             }
         }
         return doubts;

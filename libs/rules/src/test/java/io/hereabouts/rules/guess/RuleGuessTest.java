@@ -230,9 +230,9 @@ class RuleGuessTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     'ts':1709288100.25                    | 2024-03-01T10:15:00.250Z |             |
-                    'ts':'20240301101500'                 | 2024-03-01T10:15:00Z     |             |
+                    'ts':'20240301101500'                 | 2024-03-01T10:15:00Z     | as UTC      |
                     'time':'2024-03-01 15:44:58'          | 2024-03-01T10:14:58Z     | estimated   |
-                    'time':'1.3.2024 10:15'               | 2024-03-01T10:15:00Z     |             |
+                    'time':'1.3.2024 10:15'               | 2024-03-01T10:15:00Z     | as UTC      |
                     'time':'2024-03-01T09:07:00'          | 2024-03-01T09:07:00Z     | as UTC      | 68 minutes before
                     'time':'2024-03-01T12:15:00Z'         | 2024-03-01T12:15:00Z     |             | 2 hours after
                     'tst':1700000000                      | 2023-11-14T22:13:20Z     |             | 107 days before
