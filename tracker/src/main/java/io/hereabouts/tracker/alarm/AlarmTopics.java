@@ -32,6 +32,9 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
     /** The interval of a topic name after its first message. Three of them outlast the pause of a daily sensor. */
     private static final long UNKNOWN_INTERVAL = Duration.ofHours(12).toMillis();
 
+    /** The first messages on a topic name show no interval if they come within this time, as when a device boots. */
+    private static final long BURST = Duration.ofSeconds(10).toMillis();
+
     /** Returns the topic names of a rule's track, with a live message as the next one. */
     static AlarmTopics of(AlarmTrack track, Report report) {
         int topic = hashOf(report.topic());
@@ -94,7 +97,8 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
         if (last == null) {
             return true;
         }
-        long own = last.getInterval() == 0 && !hasMovedBefore(last) ? UNKNOWN_INTERVAL : last.getInterval();
+        boolean isNew = last.getInterval() < BURST && timeOf(last) - last.getInUseSince() < BURST;
+        long own = isNew && !hasMovedBefore(last) ? UNKNOWN_INTERVAL : last.getInterval();
         return inUseSince() >= timeOf(last) && isPause(time - timeOf(last), Math.max(own, currentInterval()));
     }
 

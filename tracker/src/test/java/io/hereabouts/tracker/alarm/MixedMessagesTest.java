@@ -144,6 +144,17 @@ class MixedMessagesTest {
     }
 
     @Test
+    void shouldNotTakeTheIntervalOfASlowSensorFromABurstAtItsStart() throws Exception {
+        send(0, "rear", 15);
+        tracker.publish("box/7", dated(tracker.message("cold/7/rear", "{\"temp\":16}"), at(0) + 1_000));
+        for (int minute = 1; minute < 9; minute++) {
+            send(minute, "front", 4);
+        }
+
+        assertThat(events()).containsExactly("raised 0");
+    }
+
+    @Test
     void shouldClearTheAlarmOfASingleMessageInTheEnd() throws Exception {
         send(0, "route-1", 15);
         for (int hour = 1; hour < 40; hour++) {
