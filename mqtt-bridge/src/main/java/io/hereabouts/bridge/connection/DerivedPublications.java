@@ -122,7 +122,8 @@ final class DerivedPublications {
             return rule.clear();
         }
         Derivation derivation = message.retain() ? rule.deriveRetained(propertyBytes) : rule.derive(propertyBytes);
-        OptionalLong inherited = inheritedTime(message, rule, derivation);
+        OptionalLong inherited =
+                derivation.publications().size() < 2 ? OptionalLong.empty() : inheritedTime(message, rule, derivation);
         return inherited.isEmpty() ? derivation : derivation.withDistinctItems(inherited);
     }
 

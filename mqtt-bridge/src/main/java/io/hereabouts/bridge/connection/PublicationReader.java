@@ -167,7 +167,8 @@ final class PublicationReader {
                 authorized.key(),
                 read,
                 error -> devices.problems().noteWrongZone(rule, message.topic(), client.id(), error));
-        return new Authorized(client, message, authorized.key(), corrected, /* isReplayed= */ false, authorized.scope());
+        return new Authorized(
+                client, message, authorized.key(), corrected, /* isReplayed= */ false, authorized.scope());
     }
 
     private void noteValues(Client client, ApplicationMessage message, PublishRule.@Nullable Match rule) {
@@ -372,7 +373,12 @@ final class PublicationReader {
             return null;
         }
         return rules.match(new DeviceMessage(
-                message.topic(), message.payload().asReadOnlyBuffer(), client.id(), client.user(), clock.millis()));
+                message.topic(),
+                message.payload().asReadOnlyBuffer(),
+                client.id(),
+                client.user(),
+                clock.millis(),
+                devices.hasReliableClock()));
     }
 
     /**

@@ -82,6 +82,11 @@ public final class Devices {
         return file.isPresent() ? file.get().content().devices() : DeviceRules.NONE;
     }
 
+    /** Returns false on a field edge, whose computer may have started without knowing the time. */
+    public boolean hasReliableClock() {
+        return stored.isPresent();
+    }
+
     public RuleProblems problems() {
         return problems;
     }

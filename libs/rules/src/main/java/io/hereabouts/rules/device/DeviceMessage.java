@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param client the publisher's client id
  * @param user the publisher's user name; empty if it has none
  * @param arrival when the message was received, in milliseconds since 1970
+ * @param isArrivalReliable false if the receiver's clock can be as wrong as a device's, as that of a field edge can
  */
-public record DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival)
+public record DeviceMessage(
+        String topic, ByteBuffer payload, String client, String user, long arrival, boolean isArrivalReliable)
         implements MappingInput {
+
+    public DeviceMessage(String topic, ByteBuffer payload, String client, String user, long arrival) {
+        this(topic, payload, client, user, arrival, /* isArrivalReliable= */ true);
+    }
 
     /** Converts a sample. Throws an {@link IllegalArgumentException} if its binary payload is not in Base64. */
     public static DeviceMessage of(SampleMessage sample) {

@@ -7,7 +7,6 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,16 +20,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FastClocks {
 
-    /** No time zone is further ahead. A later item is a forecast or a fault, and says nothing about the clock. */
-    private static final long MAX_LEAD = Duration.ofHours(15).toMillis();
+    /** An hour and a bit covers a forgotten change of the clocks. An item that is further ahead is a forecast. */
+    private static final long MAX_LEAD = Duration.ofMinutes(70).toMillis();
+
+    /** A larger change of the lead needs two items, because a single one can have a faulty time. */
+    private static final long MAX_LEAD_OF_ONE = Duration.ofMinutes(5).toMillis();
+
+    /** For this long after a current list has shown a lead, it also applies to delayed lists. */
+    private static final long MAX_LEAD_AGE = Duration.ofDays(1).toMillis();
 
     private static final int MAX_ENTITIES = 50_000;
 
     /** The newest item of a list, with the time that it has reported, and the time that it was given. */
     private record End(long reported, long corrected) {}
 
+    /** The milliseconds by which a clock is fast, and the arrival of the last list that has shown that. */
+    private record Lead(long millis, long seenAt) {}
+
     /** How a list was corrected: by the lead of its clock, but not to before the end of the previous list. */
-    private record Correction(long lead, @Nullable End previous, End end) {}
+    private record Correction(Lead lead, @Nullable End previous, End end) {}
 
     private final Cache<Long, Correction> lastLists =
             CacheBuilder.newBuilder().maximumSize(MAX_ENTITIES).build();
@@ -41,48 +49,67 @@ public final class FastClocks {
      * @param isForbidden tests whether the client may not publish an item. Such a client must not set a clock.
      */
     public Derivation correct(PublishRule.Match rule, Derivation list, Predicate<Derived> isForbidden) {
+        if (!rule.isArrivalReliable()) {
+            return list;
+        }
         long now = rule.arrival();
         return list.mapEntities((entity, items) -> {
             boolean isOrdinary =
                     items.size() == 1 && items.getFirst().metadata().time().orElse(now) <= now;
-            return isOrdinary || items.stream().allMatch(isForbidden) ? items : correct(rule.clockOf(entity), items, now);
+            return isOrdinary || items.stream().allMatch(isForbidden)
+                    ? items
+                    : correct(rule.clockOf(entity), items, now);
         });
     }
 
     private List<Derived> correct(long clock, List<Derived> items, long now) {
-        LongSummaryStatistics times = items.stream()
+        long[] times = items.stream()
                 .filter(item -> isFromSetClock(item, now))
                 .mapToLong(item -> item.metadata().time().orElseThrow())
-                .summaryStatistics();
-        long newest = times.getMax();
+                .sorted()
+                .distinct()
+                .toArray();
         Correction known = lastLists.getIfPresent(clock);
         // An end in the future means that the edge's own clock has been set back.
         Correction last = known == null || MessageTime.isAhead(known.end.corrected, now) ? null : known;
-        if (times.getCount() == 0 || newest > now + MAX_LEAD || (last == null && times.getMin() == newest)) {
+        if (times.length < (last == null ? 2 : 1)) {
             return items;
         }
+        long newest = times[times.length - 1];
         if (last != null && newest == last.end.reported) {
-            return moved(items, last.lead, last.previous, now);
+            return moved(items, last.lead.millis, last.previous, now);
         }
         End previous = last == null ? null : last.end;
-        long lead = leadOf(newest, last, now);
-        List<Derived> moved = moved(items, lead, previous, now);
+        Lead lead = leadOf(times, last == null ? new Lead(0, now) : last.lead, now);
+        List<Derived> moved = moved(items, lead.millis, previous, now);
         long end = moved.stream()
                 .flatMapToLong(item -> item.metadata().time().stream())
                 .max()
                 .orElseThrow();
-        if (previous == null || end >= previous.corrected) {
+        if (!MessageTime.isAhead(end, now) && (previous == null || end >= previous.corrected)) {
             lastLists.put(clock, new Correction(lead, previous, new End(newest, end)));
         }
         return moved;
     }
 
-    /** Keeps the last lead while it fits, so that the varying delay of the network does not change the intervals. */
-    private static long leadOf(long newest, @Nullable Correction last, long now) {
-        if (last != null && Math.abs(newest - last.lead - now) <= MessageTime.MAX_AHEAD) {
-            return last.lead;
+    /**
+     * Keeps the last lead unless a list refutes it, so that the varying delay of lists does not change the intervals.
+     *
+     * @param times the distinct times of the list, in ascending order
+     */
+    private static Lead leadOf(long[] times, Lead last, long now) {
+        long ahead = times[times.length - 1] - now;
+        if (Math.abs(ahead - last.millis) <= MessageTime.MAX_AHEAD) {
+            return new Lead(last.millis, now);
         }
-        return MessageTime.isAhead(newest, now) ? newest - now : 0;
+        if (ahead < last.millis) {
+            boolean isSetRight = Math.abs(ahead) <= MessageTime.MAX_AHEAD;
+            boolean isOutdated = now - last.seenAt > MAX_LEAD_AGE;
+            return isSetRight || isOutdated ? new Lead(ahead > MessageTime.MAX_AHEAD ? ahead : 0, now) : last;
+        }
+        boolean isConfirmed = ahead - last.millis <= MAX_LEAD_OF_ONE
+                || (times.length > 1 && MessageTime.isAhead(times[times.length - 2] - last.millis, now));
+        return isConfirmed && ahead <= MAX_LEAD ? new Lead(ahead, now) : last;
     }
 
     private static List<Derived> moved(List<Derived> items, long lead, @Nullable End previous, long now) {

@@ -95,6 +95,11 @@ public final class PublishRule {
             return message.arrival();
         }
 
+        /** Returns whether the device's times may be corrected by the {@link #arrival}. */
+        boolean isArrivalReliable() {
+            return message.isArrivalReliable();
+        }
+
         /** Returns a hash that names the clock by which this rule dates an entity; the id is empty if there is none. */
         long clockOf(String entity) {
             String device = entity.isEmpty() ? '\0' + message.client() + '\0' + message.topic() : entity;

@@ -20,6 +20,7 @@ class FastClocksTest {
 
     private final FastClocks clocks = new FastClocks();
     private boolean isForbidden;
+    private boolean isArrivalReliable = true;
 
     @Test
     void shouldMoveAllItemsBackIfTheNewestIsAhead() throws Exception {
@@ -45,6 +46,31 @@ class FastClocksTest {
         List<Double> first = send(0, 60, 120);
 
         assertThat(send(300, 60, 120)).isEqualTo(first);
+    }
+
+    @Test
+    void shouldKeepTheLeadForDelayedListsAndForSeveralThatAreSentAgain() throws Exception {
+        send(0, 60, 120);
+
+        for (long arrival : List.of(600L, 700L)) {
+            assertThat(send(arrival, 200, 400)).containsExactly(80.0, 280.0);
+            assertThat(send(arrival, 600, 720)).containsExactly(480.0, 600.0);
+        }
+        assertThat(send(100_000, 99_800, 99_900)).containsExactly(99_800.0, 99_900.0);
+    }
+
+    @Test
+    void shouldNotMoveGoodItemsForOneFaultyTime() throws Exception {
+        assertThat(send(0, -20, -10, 3_600)).containsExactly(-20.0, -10.0, 3_600.0);
+        assertThat(send(60, 120, 180)).containsExactly(0.0, 60.0);
+        assertThat(send(120, 240, 3_600)).containsExactly(120.0, 3_480.0);
+    }
+
+    @Test
+    void shouldNotCorrectADeviceByTheClockOfAFieldEdge() throws Exception {
+        isArrivalReliable = false;
+
+        assertThat(send(0, 60, 120)).containsExactly(60.0, 120.0);
     }
 
     @Test
@@ -81,7 +107,8 @@ class FastClocksTest {
                 .mapToObj(time -> "{\"x\": 1, \"t\": \"%s\"}".formatted(Instant.ofEpochMilli(millis(time))))
                 .collect(Collectors.joining(",", "[", "]"));
         PublishRule.Match rule = Objects.requireNonNull(PublishRule.parse(RULE)
-                .match(new DeviceMessage("in", UTF_8.encode(list), "c", "", (START + arrival) * 1_000)));
+                .match(new DeviceMessage(
+                        "in", UTF_8.encode(list), "c", "", (START + arrival) * 1_000, isArrivalReliable)));
         List<Metadata> items = clocks.correct(rule, rule.derive(), item -> isForbidden).publications().stream()
                 .map(Derived::metadata)
                 .toList();
