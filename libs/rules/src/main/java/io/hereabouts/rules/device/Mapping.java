@@ -219,6 +219,11 @@ public final class Mapping {
         return to != null;
     }
 
+    /** Returns a text that changes with the zones in which the times of a message and of its fix are read. */
+    String zones() {
+        return (time == null ? null : time.zone()) + " " + (fixTime == null ? null : fixTime.zone());
+    }
+
     boolean hasEntity() {
         return entity != null;
     }
@@ -277,8 +282,8 @@ public final class Mapping {
             isRejected = true;
             missing.put("location", e.reason());
         }
-        var doubts = new Metadata.ZoneDoubts(
-                isTimeInDoubt, at != null && at.time().isPresent() && evaluation.isZoneInDoubt);
+        var doubts =
+                new Metadata.ZoneDoubts(isTimeInDoubt, at != null && at.time().isPresent() && evaluation.isZoneInDoubt);
         String fence = null;
         try {
             fence = geofence == null ? null : geofenceText(geofence.of(evaluation));

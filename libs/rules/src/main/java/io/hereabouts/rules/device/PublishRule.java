@@ -20,6 +20,7 @@ public final class PublishRule {
     private final boolean locatesClient;
     private final boolean hasLocation;
     private final String entityPrefix;
+    private final String clocks;
 
     /** Parses a rule. Problems are recorded in {@code written}; after a problem, the rule must not be used. */
     PublishRule(StrictObject written) {
@@ -31,6 +32,7 @@ public final class PublishRule {
         List<String> wildcards = pattern.map(TopicPattern::variables)
                 .orElseGet(() -> TopicPattern.namesIn(written.text("topic").orElse("")));
         this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER, "arrival"), wildcards, MappingLimits.MESSAGE);
+        this.clocks = topic + "\0" + mapping.zones();
         this.locatesClient = written.flag("locates-client");
         this.hasLocation = written.has("location");
         this.entityPrefix =
@@ -100,11 +102,16 @@ public final class PublishRule {
             return message.isArrivalReliable();
         }
 
+        /** Returns a text that names the clocks of this rule. What is known about them ends if its zone changes. */
+        String clocks() {
+            return clocks;
+        }
+
         /** Returns a hash that names the clock by which this rule dates an entity; the id is empty if there is none. */
         long clockOf(String entity) {
             String device = entity.isEmpty() ? '\0' + message.client() + '\0' + message.topic() : entity;
             return Hashing.sipHash24()
-                    .hashUnencodedChars(pattern() + '\0' + device)
+                    .hashUnencodedChars(clocks + '\0' + device)
                     .asLong();
         }
 

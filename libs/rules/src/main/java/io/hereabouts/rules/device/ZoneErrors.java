@@ -32,14 +32,17 @@ public final class ZoneErrors {
     /** Many devices report whole seconds. */
     private static final long RESOLUTION = 1_000;
 
+    /** Further entities get the error of their rule while their messages are current. */
     private static final int MAX_CLOCKS = 100_000;
+
+    private static final Duration MAX_IDLE = Duration.ofDays(7);
 
     /** The first of the consecutive messages that have the same error. */
     private record Run(long error, long reported, long arrival) {
 
-        boolean isSteadyUntil(long time, long now, long least) {
+        boolean isSteadyUntil(long time, long now) {
             long passed = now - arrival;
-            return passed >= least && Math.abs(time - reported - passed) <= RESOLUTION + passed / 10;
+            return Math.abs(time - reported - passed) <= RESOLUTION + passed / 10;
         }
     }
 
@@ -49,7 +52,8 @@ public final class ZoneErrors {
      * @param known the error that has last been steady, which may be 0; null if there is none yet
      * @param run the messages that have another error; null if the last message has none
      */
-    private record DeviceClock(@Nullable Long known, @Nullable Run run) {
+    private record DeviceClock(
+            @Nullable Long known, @Nullable Run run) {
 
         static final DeviceClock NEW = new DeviceClock(null, null);
 
@@ -57,19 +61,22 @@ public final class ZoneErrors {
             if (error.isEmpty() || (known != null && known == error.getAsLong())) {
                 return new DeviceClock(known, null);
             }
-            if (run == null || run.error != error.getAsLong()) {
-                return new DeviceClock(known, new Run(error.getAsLong(), time, now));
+            if (run != null && run.error == error.getAsLong()) {
+                if (now - run.arrival < (known == null ? STEADY : STEADY_TO_CHANGE)) {
+                    return this;
+                }
+                if (run.isSteadyUntil(time, now)) {
+                    return new DeviceClock(run.error, null);
+                }
             }
-            return run.isSteadyUntil(time, now, known == null ? STEADY : STEADY_TO_CHANGE)
-                    ? new DeviceClock(run.error, null)
-                    : this;
+            return new DeviceClock(known, new Run(error.getAsLong(), time, now));
         }
     }
 
     private final Cache<Long, DeviceClock> clocks =
-            CacheBuilder.newBuilder().maximumSize(MAX_CLOCKS).build();
+            CacheBuilder.newBuilder().expireAfterAccess(MAX_IDLE).build();
 
-    /** For each topic pattern, the error that an entity has last shown steadily. Most fleets are in one zone. */
+    /** For each rule, the error that an entity has last shown steadily. Most fleets are in one zone. */
     private final Cache<String, Long> ofRules =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
@@ -91,7 +98,8 @@ public final class ZoneErrors {
      */
     public Derivation correct(
             PublishRule.Match rule, Derivation derived, Predicate<Derived> isForbidden, LongConsumer onError) {
-        if (derived.publications().stream().noneMatch(one -> one.metadata().zoneDoubts().exist())) {
+        if (derived.publications().stream()
+                .noneMatch(one -> one.metadata().zoneDoubts().exist())) {
             return derived;
         }
         return derived.mapEntities((entity, items) -> {
@@ -106,21 +114,23 @@ public final class ZoneErrors {
     }
 
     private long errorOf(PublishRule.Match rule, String entity, OptionalLong inDoubt, LongConsumer onError) {
-        if (inDoubt.isEmpty()) {
+        if (inDoubt.isEmpty() || !rule.isArrivalReliable()) {
             return 0;
         }
         long time = inDoubt.getAsLong();
         long now = rule.arrival();
         OptionalLong seen = MessageTime.zoneError(time, now, STEP);
-        DeviceClock clock = Objects.requireNonNull(clocks.asMap()
-                .compute(
-                        rule.clockOf(entity),
-                        (key, last) -> Objects.requireNonNullElse(last, DeviceClock.NEW)
-                                .after(time, now, seen)));
+        long key = rule.clockOf(entity);
+        DeviceClock last = Objects.requireNonNullElse(clocks.getIfPresent(key), DeviceClock.NEW);
+        DeviceClock clock = last.after(time, now, seen);
+        // Evicting would lose each clock before its second message, because devices report in turn.
+        if (!clock.equals(last) && (!last.equals(DeviceClock.NEW) || clocks.size() < MAX_CLOCKS)) {
+            clocks.put(key, clock);
+        }
         Long known = clock.known();
-        Long ofRule = ofRules.getIfPresent(rule.pattern());
+        Long ofRule = ofRules.getIfPresent(rule.clocks());
         if (known != null && !known.equals(ofRule) && seen.equals(OptionalLong.of(known))) {
-            ofRules.put(rule.pattern(), known);
+            ofRules.put(rule.clocks(), known);
         }
         long error = known != null ? known : ofRule != null && seen.equals(OptionalLong.of(ofRule)) ? ofRule : 0;
         if (error != 0) {

@@ -69,6 +69,23 @@ class ZoneErrorsTest {
     }
 
     @Test
+    void shouldNotWaitLongAfterADelayedFirstMessage() throws Exception {
+        send("a", 20, AUSTIN);
+        send("a", 25, AUSTIN + 25);
+
+        assertThat(send("a", 30, AUSTIN + 30)).isEqualTo(30);
+    }
+
+    @Test
+    void shouldForgetAnErrorWhenTheRuleGetsAnotherZone() throws Exception {
+        send("a", 0, HOUR);
+        send("a", 30, HOUR + 30);
+        keys += ", time-zone: '+01:00'";
+
+        assertThat(send("a", 60, HOUR + 60)).isEqualTo(60);
+    }
+
+    @Test
     void shouldFollowTheEndOfDaylightSavingTimeAfterAMinute() throws Exception {
         send("a", 0, HOUR);
         send("a", 30, HOUR + 30);
