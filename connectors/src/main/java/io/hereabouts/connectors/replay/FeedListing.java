@@ -1,18 +1,24 @@
 package io.hereabouts.connectors.replay;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
 import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.MappingInput;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.nio.ByteBuffer;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +56,30 @@ public record FeedListing(
         }
     }
 
+    /** A page of an answer. It is read like a message, except that its local times need a zone. */
+    private record Page(DeviceMessage message) implements MappingInput {
+
+        @Override
+        public ByteBuffer payload() {
+            return message.payload();
+        }
+
+        @Override
+        public JsonNode variable(String name) {
+            return message.variable(name);
+        }
+
+        @Override
+        public Optional<ZoneId> defaultZone() {
+            return Optional.empty();
+        }
+
+        @Override
+        public long toMillis(LocalDateTime time, ZoneId zone, @Nullable EntityId entity) {
+            return message.toMillis(time, zone, entity);
+        }
+    }
+
     /**
      * Applies a mapping from {@link RowMapping#parseForFeed} to an answer. Like a replay, it refuses an item whose time
      * or position is invalid.
@@ -72,7 +102,7 @@ public record FeedListing(
             throws UnusableException {
         Derivation derivation = mapping.shared()
                 .derive(pages.stream()
-                        .map(page -> new DeviceMessage("", ByteBuffer.wrap(page), "", "", now))
+                        .map(page -> new Page(new DeviceMessage("", ByteBuffer.wrap(page), "", "", now)))
                         .toList());
         List<Problem> problems = new ArrayList<>(derivation.problems());
         Map<RetainedKey, FeedItem> items = new LinkedHashMap<>();

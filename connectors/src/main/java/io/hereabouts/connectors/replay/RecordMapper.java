@@ -9,7 +9,6 @@ import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -78,9 +77,7 @@ public final class RecordMapper {
                 record.partition(),
                 partition -> new RowMapper(mapping, EventWindow.ALL, 0, record.topic() + "-" + partition));
         try {
-            boolean isReplayed = properties.contains(ReplayedProperty.mark(names));
-            RowMapper.Result result =
-                    mapper.map(new RowMapper.Row(record.offset(), value, json(value), kafka(record), isReplayed));
+            RowMapper.Result result = mapper.map(new RowMapper.Row(record.offset(), value, json(value), kafka(record)));
             long now = System.currentTimeMillis();
             List<Mapped> publications = result.readings.stream()
                     .filter(each -> !each.hasEnded(now))
@@ -93,6 +90,12 @@ public final class RecordMapper {
         } catch (BadLineException e) {
             return new Result(List.of(), e);
         }
+    }
+
+    /** Returns whether the records of a partition begin with a local time, although the mapping names no zone. */
+    public boolean needsZone(int partition) {
+        RowMapper mapper = byPartition.get(partition);
+        return mapper != null && mapper.needsZone();
     }
 
     /** Parses a value with the exact numbers of NDJSON, unless the mapping reads another format or only the text. */

@@ -36,10 +36,9 @@ final class RowMapper {
      * @param bytes the text of the line in UTF-8, or the value of the record
      * @param json the decoded bytes; a missing node if the mapping is to decode them
      * @param kafka the variable {@code kafka}; a missing node for a line
-     * @param isReplayed whether the row is history, whose local times need a zone
      */
     @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
-    record Row(long number, byte[] bytes, JsonNode json, JsonNode kafka, boolean isReplayed) {}
+    record Row(long number, byte[] bytes, JsonNode json, JsonNode kafka) {}
 
     /** The outcome of a row. Only a mapping with {@code each} gives several readings, or readings and a problem. */
     static final class Result {
@@ -65,7 +64,8 @@ final class RowMapper {
     private final int file;
     private final PublicationIds ids;
     private final LocalTimes localTimes;
-    private boolean hasMissedZone;
+    private boolean hasValidRow;
+    private boolean needsZone;
 
     /**
      * @param file the position of the file among the replayed files
@@ -102,12 +102,13 @@ final class RowMapper {
         for (Derived derived : derivation.publications()) {
             add(derived, input, result);
         }
+        hasValidRow |= !result.readings.isEmpty();
         return result;
     }
 
-    /** Returns whether a row has been refused because it has a local time, and the mapping names no zone. */
-    boolean hasMissedZone() {
-        return hasMissedZone;
+    /** Returns whether the rows begin with a local time, although the mapping names no zone. */
+    boolean needsZone() {
+        return needsZone;
     }
 
     private void add(Derived derived, Input input, Result result) {
@@ -183,8 +184,8 @@ final class RowMapper {
 
         @Override
         public Optional<ZoneId> defaultZone() {
-            hasMissedZone |= row.isReplayed;
-            return row.isReplayed ? Optional.empty() : MappingInput.super.defaultZone();
+            needsZone |= !hasValidRow;
+            return Optional.empty();
         }
 
         @Override

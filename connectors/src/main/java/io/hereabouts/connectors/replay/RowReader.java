@@ -128,7 +128,7 @@ final class RowReader implements Readings {
                 }
                 convert(line);
             } catch (BadLineException e) {
-                if (mapper.hasMissedZone()) {
+                if (mapper.needsZone()) {
                     throw new InvalidFileException(file, "line " + lines.number() + ": " + e.getMessage());
                 }
             } catch (DamagedFileException e) {
@@ -188,7 +188,7 @@ final class RowReader implements Readings {
             ofName.forEach(object::put);
         }
         RowMapper.Result result = mapper.map(new RowMapper.Row(
-                lines.number(), text.getBytes(StandardCharsets.UTF_8), row, MissingNode.getInstance(), /* isReplayed= */ true));
+                lines.number(), text.getBytes(StandardCharsets.UTF_8), row, MissingNode.getInstance()));
         pending.addAll(result.readings);
         result.outside.forEach(listener::outside);
         result.warnings.forEach(warning -> listener.warning(file, lines.number(), warning));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -32,19 +31,6 @@ class RecordMapperTest {
         assertThat(publication.getPayload().array())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("{ \"speed\": 57.0 }");
-    }
-
-    @Test
-    void shouldNeedAZoneForTheLocalTimeOfAReplayedRecord() throws Exception {
-        var mapper = new RecordMapper(
-                RowMapping.parseForRecords("{entity: e, to: t, time: /at}"), UserPropertyNames.DEFAULT);
-        byte[] value = "{\"at\": \"2024-03-01 08:00\"}".getBytes(StandardCharsets.UTF_8);
-        var record = new ConsumerRecord<>("in", 0, 0, new byte[0], value);
-
-        assertThat(mapper.map(record, value, List.of()).publications()).hasSize(1);
-        assertThat(mapper.map(record, value, List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)))
-                        .problem())
-                .hasMessageContaining("add time-zone");
     }
 
     @Test

@@ -70,7 +70,8 @@ final class SourceRecords {
     /**
      * Converts a record. The records of each partition must be passed in order.
      *
-     * @throws ConnectorException if the schema registry has failed; the call can then be repeated
+     * @throws ConnectorException if the schema registry has failed, or the mapping lacks a time zone; the call can then
+     *     be repeated
      */
     Outcome convert(ConsumerRecord<byte[], byte[]> read) throws ConnectorException, InterruptedException {
         if (read.value() == null) {
@@ -95,6 +96,12 @@ final class SourceRecords {
         try {
             RecordMapper.Result result = mapper.map(record, decoder.json(record.value()), properties);
             BadLineException problem = result.problem();
+            if (problem != null && mapper.needsZone(record.partition())) {
+                // All records would become dead letters, so they wait for a better mapping.
+                throw new ConnectorException(
+                        "Cannot convert the records of Kafka topic " + read.topic()
+                                + ": their times have no offset from UTC; add time-zone to the mapping, and restart the source");
+            }
             Bad bad = problem == null ? null : new Bad(record, problem.reason(), problem.getMessage());
             return bad != null && result.publications().isEmpty() ? bad : new Good(result.publications(), bad);
         } catch (UndecodableException e) {

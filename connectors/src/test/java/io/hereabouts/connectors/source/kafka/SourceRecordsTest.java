@@ -2,7 +2,9 @@ package io.hereabouts.connectors.source.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.RegistryClient;
 import io.hereabouts.connectors.TopicNaming;
 import io.hereabouts.connectors.UserTopic;
@@ -29,6 +31,19 @@ class SourceRecordsTest {
     private final SourceRecords live = records(false, null, NAMES);
 
     SourceRecordsTest() throws InvalidDocumentException {}
+
+    @Test
+    void shouldStopWithoutAZoneIfTheRecordsBeginWithALocalTime() throws Exception {
+        String mapping = "{entity: e, to: t, time: /at}";
+        var local = record(1, "{\"at\": \"2024-03-01 08:00\"}");
+        SourceRecords running = records(mapping, false, null, NAMES);
+
+        assertThatThrownBy(() -> records(mapping, false, null, NAMES).convert(local))
+                .isInstanceOf(ConnectorException.class)
+                .hasMessageContaining("add time-zone");
+        assertThat(running.convert(record(0, "{\"at\": 1709280000}"))).isInstanceOf(Good.class);
+        assertThat(running.convert(local)).isInstanceOf(Bad.class);
+    }
 
     @Test
     void shouldNotLetARecordForgeUserProperties() throws Exception {
