@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.OwnPositionHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -59,9 +60,12 @@ final class TaskOutput {
         }
     }
 
-    void state(String entity, String owner, EntityState state) {
+    void state(String entity, String owner, boolean hasOwnPosition, EntityState state) {
         Headers headers = new RecordHeaders();
         UserHeader.write(headers, owner.equals(Report.NO_USER) ? null : owner);
+        if (hasOwnPosition) {
+            OwnPositionHeader.write(headers);
+        }
         forward(TrackerTopology.STATE, entity, Framing.encode(state), headers);
     }
 

@@ -100,7 +100,7 @@ final class Tracks {
         output.events(entity, track.events());
         track.contributionRecords().forEach(output::contribution);
         if (writes) {
-            output.state(entity, state.getOwner(), track.toLatestState());
+            output.state(entity, state.getOwner(), state.getHasOwnPosition(), track.toLatestState());
             unwritten.remove(entity);
         } else if (isListed) {
             unwritten.putIfAbsent(entity, now);

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.location.EntityLocations;
 import io.hereabouts.bridge.location.LastLocation;
+import io.hereabouts.bridge.location.OwnPositions;
 import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -53,6 +54,7 @@ final class ConnectionLocation {
     private final BooleanSupplier wantsEveryMove;
     private final Client client;
     private final @Nullable EntityLocations entities;
+    private final OwnPositions ownPositions;
     private final boolean isConsole;
 
     // The following fields are guarded by this object's monitor.
@@ -63,6 +65,9 @@ final class ConnectionLocation {
 
     /** The last location that the client has reported for itself, which applies again if it is a gateway. */
     private @Nullable LastLocation beforeEntity;
+
+    /** The milliseconds for which messages have waited for {@link #ownPositions} since the client's last report. */
+    private long waitedMillis;
 
     private @Nullable Follower follower;
     private boolean isClosed;
@@ -83,6 +88,7 @@ final class ConnectionLocation {
             Function<@Nullable LastLocation, CompletableFuture<Void>> moveSubscriptions,
             BooleanSupplier wantsEveryMove,
             @Nullable EntityLocations entities,
+            OwnPositions ownPositions,
             EdgeLoop loop) {
         Optional<Location> fixed = client.acl().flatMap(Acl::pinned);
         this.loop = loop;
@@ -92,6 +98,7 @@ final class ConnectionLocation {
         this.wantsEveryMove = wantsEveryMove;
         this.client = client;
         this.entities = entities;
+        this.ownPositions = ownPositions;
         this.isConsole = ConsoleClientIds.matches(client.id());
         this.last = fixed.map(LastLocation::pinned).orElse(ofSession);
         if (reported != null) {
@@ -142,19 +149,49 @@ final class ConnectionLocation {
      * an entity if the connection has named several entities, and if the location is that of an entity which the
      * message is not about.
      *
+     * <p>If the message is about an entity that has a position of its own, the client only forwards it. The result is
+     * then no fix, so it does not move the entity.
+     *
      * @param key the message's key, which was passed to {@link #recordEntity} before
      * @param isDated whether the message has a time of its own
+     * @param isEntity whether a publish rule says that the client is the message's entity
      */
-    synchronized @Nullable ReportedLocation forMessage(String key, boolean isDated) {
+    synchronized @Nullable ReportedLocation forMessage(String key, boolean isDated, boolean isEntity) {
         long now = clock.millis();
         if ((isGateway && Keys.isEntity(key)) || last == null || !last.appliesTo(key) || !last.isFresh(maxAge, now)) {
             return null;
         }
+        if (!isEntity && last.entity() == null && Keys.isEntity(key) && ownPositions.contains(key, now)) {
+            return last.reported().asNoFix();
+        }
         // A client that reports its location and then publishes means both as one fix, which belongs into the track.
-        boolean isOneFix = !isDated && last.entity() == null && Math.abs(now - last.time()) < ONE_FIX_MILLIS;
+        boolean isOneFix =
+                !isDated && last.entity() == null && Math.abs(now - waitedMillis - last.time()) < ONE_FIX_MILLIS;
         return isOneFix
                 ? new ReportedLocation(last.location(), last.accuracy(), OptionalLong.empty())
                 : last.reported();
+    }
+
+    /**
+     * Returns a future that completes when {@link #forMessage} can tell whether the client's location moves an entity,
+     * or after a few seconds. Only a client with a location waits, and only for the first such messages of an edge.
+     */
+    synchronized CompletableFuture<Void> loadOwnPositions() {
+        CompletableFuture<Void> loaded = last == null || isGateway ? DONE : ownPositions.load();
+        if (loaded.isDone()) {
+            return DONE;
+        }
+        long since = clock.millis();
+        return loaded.thenRun(() -> addWait(clock.millis() - since));
+    }
+
+    private synchronized void addWait(long millis) {
+        waitedMillis += millis;
+    }
+
+    /** Records that a live message has carried a position of its entity, which no client's location may replace. */
+    void recordOwnPosition(String entity, long receivedAt) {
+        ownPositions.add(entity, receivedAt);
     }
 
     /**
@@ -180,6 +217,7 @@ final class ConnectionLocation {
      */
     synchronized CompletableFuture<Void> move(@Nullable ReportedLocation to) {
         last = to == null ? null : LastLocation.after(last, to, clock.millis());
+        waitedMillis = 0;
         return schedule();
     }
 

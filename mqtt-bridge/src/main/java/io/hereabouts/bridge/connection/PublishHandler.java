@@ -18,6 +18,7 @@ import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -114,13 +115,24 @@ final class PublishHandler implements PublishIntake {
         try {
             PublishRule.Match rule = reader.matchRule(client, message);
             CompletableFuture<List<PreparedRecord>> records = prepare(packet, rule);
-            // Every message of such a rule needs its entity's location, even the first one after the edge has started.
-            return rule != null && rule.locatesClient() && !rule.readsLocation()
-                    ? location.loadEntities(rule.entityPrefix()).thenCompose(done -> records)
-                    : records;
+            CompletableFuture<Void> loaded = loadLocations(message, rule);
+            return loaded.isDone() ? records : loaded.thenCompose(done -> records);
         } catch (RefusedException | RuntimeException | LinkageError e) {
             return completedFuture(refused(packet, e));
         }
+    }
+
+    /** Loads what is needed to locate a message, so that even the first one after the edge's start is right. */
+    private CompletableFuture<Void> loadLocations(ApplicationMessage message, PublishRule.@Nullable Match rule) {
+        boolean namesEntity =
+                message.properties().first(reader.names().entity()).isPresent();
+        boolean isByRule = rule != null && !rule.locatesClient() && (rule.isAboutEntity() || rule.derives());
+        boolean mayTakeLocationOfClient = (namesEntity || isByRule)
+                && message.properties().first(reader.names().location()).isEmpty();
+        CompletableFuture<Void> loaded = mayTakeLocationOfClient ? location.loadOwnPositions() : DONE;
+        return rule != null && rule.locatesClient() && !rule.readsLocation()
+                ? location.loadEntities(rule.entityPrefix()).thenCompose(done -> loaded)
+                : loaded;
     }
 
     private CompletableFuture<List<PreparedRecord>> prepare(Packet packet, PublishRule.@Nullable Match rule)
@@ -303,6 +315,10 @@ final class PublishHandler implements PublishIntake {
         Publication publication =
                 reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized, isEntity)));
         CompletableFuture<Void> stored = write.of(publication);
+        // The latest state ignores a message with a geofence.
+        if (position != null && Keys.isEntity(authorized.key()) && !authorized.isReplayed() && geofence.isEmpty()) {
+            location.recordOwnPosition(authorized.key(), publication.getEventTime());
+        }
         if (position == null || !(isEntity || authorized.isAboutPublisher())) {
             return followed.isDone() ? stored : stored.thenCompose(done -> followed);
         }
@@ -339,7 +355,8 @@ final class PublishHandler implements PublishIntake {
                         .properties()
                         .first(reader.names().eventTime())
                         .isPresent();
-        ReportedLocation ofClient = authorized.isReplayed() ? null : location.forMessage(authorized.key(), isDated);
+        ReportedLocation ofClient =
+                authorized.isReplayed() ? null : location.forMessage(authorized.key(), isDated, isEntity);
         Location point = isEntity && location.mayFollowEntity()
                 ? null
                 : publishing.points().of(authorized.key());

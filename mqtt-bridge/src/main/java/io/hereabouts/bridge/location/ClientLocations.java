@@ -71,16 +71,19 @@ public final class ClientLocations {
     }
 
     /**
-     * Returns the same location as {@link #of}, with its accuracy and time, or null.
+     * Returns the same location as {@link #of} for the client's will, with its accuracy and time, or null. For a will
+     * about an entity, a location that the client has reported for itself is no fix, so that {@code detect} ignores it
+     * as trackers and recorders do.
      *
      * @param key the key of the message that needs the location. The result is null if the location is that of another
      *     entity, or if the message is about an entity and the client publishes for several entities.
      */
     public @Nullable ReportedLocation reportedBy(String client, String key) {
         LastLocation found = of(client) == null ? null : last.get(client);
-        return (found == null || !found.appliesTo(key) || (Keys.isEntity(key) && found.isGateway()))
-                ? null
-                : found.reported();
+        if (found == null || !found.appliesTo(key) || (Keys.isEntity(key) && found.isGateway())) {
+            return null;
+        }
+        return Keys.isEntity(key) && found.entity() == null ? found.reported().asNoFix() : found.reported();
     }
 
     /**

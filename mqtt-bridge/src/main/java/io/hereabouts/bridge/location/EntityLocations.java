@@ -42,10 +42,11 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EntityLocations.class);
 
     /** How long messages wait for the Kafka topics to be read, counted from the first message that needs them. */
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration LOAD_TIMEOUT = Duration.ofSeconds(5);
 
     private final EdgeConfig config;
     private final Positions positions;
+    private final OwnPositions ownPositions;
     private final SharedBudget pointMemory = new SharedBudget(HeapPlan.POSITIONS.bytes() / 2);
     private final List<HealthCheck> readers = new CopyOnWriteArrayList<>();
     private final Started followers = new Started();
@@ -68,9 +69,15 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
                 config.topics(),
                 config.clientId("positions"),
                 HeapPlan.POSITIONS.bytes(),
-                this::moved));
+                this::onStateChanged));
         this.loader = new ScheduledThreadPoolExecutor(
                 1, DaemonThreads.named(config.clientId("locations")), new ThreadPoolExecutor.DiscardPolicy());
+        this.ownPositions = new OwnPositions(positions, loader);
+    }
+
+    /** Returns the entities that have a position of their own, according to the same copy of the latest state. */
+    public OwnPositions ownPositions() {
+        return ownPositions;
     }
 
     /** Returns the locations of the entities whose ids have a prefix, and starts loading them if necessary. */
@@ -93,6 +100,11 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
 
     public void removeListener(String entity, Runnable task) {
         listeners.computeIfPresent(entity, (same, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
+    }
+
+    private void onStateChanged(String entity) {
+        ownPositions.onStateChanged(entity);
+        moved(entity);
     }
 
     private void moved(String entity) {

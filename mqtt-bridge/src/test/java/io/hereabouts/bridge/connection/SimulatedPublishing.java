@@ -2,6 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
+import io.hereabouts.bridge.location.OwnPositions;
 import io.hereabouts.bridge.packet.MqttProtocol;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
@@ -63,6 +64,7 @@ public final class SimulatedPublishing implements AutoCloseable {
     private final EdgeConfig config;
     private final Publishing publishing;
     private final PublicationReader reader;
+    private final OwnPositions ownPositions = new OwnPositions();
     private final Refusals refusals;
     private final DerivedPublications derived;
 
@@ -110,6 +112,7 @@ public final class SimulatedPublishing implements AutoCloseable {
                 to -> CompletableFuture.completedFuture(null),
                 () -> false,
                 /* entities= */ null,
+                ownPositions,
                 lifecycle.loop());
         var quota = new PublishQuota(cpu.open(clientId, null), config.names());
         return new PublishHandler(

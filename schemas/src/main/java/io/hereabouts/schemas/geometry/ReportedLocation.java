@@ -12,7 +12,10 @@ import java.util.OptionalLong;
  */
 public record ReportedLocation(Location location, float accuracy, OptionalLong time) {
 
-    /** The time of a location that a client has taken from the world model. Such a location is not a fix. */
+    /**
+     * The time of a location that is no fix, such as a point of the world model or the location of a gateway. It places
+     * a message for the geofences of subscriptions, but moves no entity, causes no event, and is in no track.
+     */
     public static final long NOT_MEASURED = -1;
 
     public ReportedLocation {
@@ -27,6 +30,11 @@ public record ReportedLocation(Location location, float accuracy, OptionalLong t
     /** Returns this location with the given time, or unchanged if the given time is empty. */
     public ReportedLocation dated(OptionalLong other) {
         return other.isEmpty() ? this : new ReportedLocation(location, accuracy, other);
+    }
+
+    /** Returns the same place as a location that is {@linkplain #NOT_MEASURED no fix}. */
+    public ReportedLocation asNoFix() {
+        return dated(OptionalLong.of(NOT_MEASURED));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,23 @@ public final class Fixes {
                 !ReplayedProperty.isIn(publication, names),
                 offset,
                 appendedAt);
+    }
+
+    /**
+     * Returns whether the publication's location has come with the message: in its user property, through a mapping,
+     * or in a record that was written directly to Kafka. Returns false if an edge has filled in the location.
+     */
+    public static boolean isOwn(Publication publication, UserPropertyNames names) {
+        LonLat at = publication.getLocation();
+        if (at == null) {
+            return false;
+        }
+        for (UserProperty property : publication.getUserProperties()) {
+            if (property.getName().equals(names.location())) {
+                return true;
+            }
+        }
+        return at.getShown() || publication.getEdge().isEmpty();
     }
 
     /**

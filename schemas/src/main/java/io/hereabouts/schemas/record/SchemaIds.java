@@ -84,7 +84,7 @@ public final class SchemaIds {
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int BARRIER = BASE + 28;
     public static final int RELAYED_PUBLICATION = BASE + 31;
-    public static final int TRACKED_ENTITY = BASE + 57;
+    public static final int TRACKED_ENTITY = BASE + 62;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 52;
     public static final int EDGE_LEASE = BASE + 35;
@@ -145,6 +145,7 @@ public final class SchemaIds {
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),
+            Map.entry(BASE + 57, "tracked_entity-4.2.avsc"),
             Map.entry(BASE + 9, "entity-4.0.avsc"),
             Map.entry(BASE + 37, "entity_state-4.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),

@@ -1,6 +1,7 @@
 package io.hereabouts.system;
 
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,9 +17,13 @@ import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.Health;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.WebhookReceiver;
@@ -41,6 +46,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -358,6 +365,66 @@ class TrackerIT {
                 .map(WebhookReceiver.Post::body)
                 .containsOnly("{\"text\":\"enter of van/7\"}", "{\"text\":\"test of test/entity\"}");
         api.expect(404, "POST", "rules/webhooks/unknown/test", "");
+    }
+
+    /** The first gateway needs the latest state, and the second one comes before the state has the fix. */
+    @Test
+    @Order(3)
+    void shouldNotMoveABusToTheGatewayThatForwardsItsFuelLevel() throws Exception {
+        MqttTestClient detecting = cluster.add(MqttTestClient.connected(stack.mqttPort(), "at-yard"));
+        detecting.subscribe("trips/#", AT_LEAST_ONCE, "geofence", "CIRCLE (2 1, 100)", "detect", "enter,exit");
+        detecting.subscribe("end", AT_LEAST_ONCE);
+        Publication fromElsewhere = PublicationSink.command("test", "trips/coach", "gps")
+                .setEventTime(System.currentTimeMillis() - 60_000)
+                .setLocation(new LonLat(21.0, 21.0, 0f, /* shown= */ true, null))
+                .build();
+        try (var producer =
+                new KafkaProducer<byte[], byte[]>(stack.wiring().kafka().producer("test"))) {
+            String topic = stack.wiring().topics().publications();
+            producer.send(new ProducerRecord<>(topic, "coach/1".getBytes(UTF_8), Framing.encode(fromElsewhere)))
+                    .get();
+        }
+        await().until(() -> api.send("GET", "state/coach%2F1", "").statusCode() == 200);
+
+        forwardFuelLevelFromYard("coach/1");
+        gateway.publish("trips/coach", AT_LEAST_ONCE, "gps", "entity", "coach/2", "location", "POINT (21 21)");
+        forwardFuelLevelFromYard("coach/2");
+
+        await().until(() -> detecting.payloads().size() >= 2);
+        assertThat(detecting.payloads()).containsExactly("end", "end");
+        for (String coach : List.of("coach%2F1", "coach%2F2")) {
+            await().untilAsserted(() -> assertThat(
+                            api.expect(200, "GET", "state/" + coach, "").toString())
+                    .contains("fuel", "[21.0,21.0]")
+                    .doesNotContain("yard/1"));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(api.expect(200, "GET", "history/track/" + coach, "")
+                                    .findValuesAsText("payload"))
+                            .containsExactly("gps"));
+            assertThat(api.expect(200, "GET", "events?entity=" + coach, "").path("events"))
+                    .isEmpty();
+        }
+    }
+
+    private void forwardFuelLevelFromYard(String coach) {
+        MqttTestClient atYard = cluster.add(MqttTestClient.connected(stack.mqttPort(), "gateway-of-" + coach));
+        atYard.publish("hereabouts/location", AT_LEAST_ONCE, "POINT (2 1)");
+        atYard.publish("trips/fuel", AT_LEAST_ONCE, "{\"fuel\": 40}", "entity", coach);
+        atYard.publish("end", AT_LEAST_ONCE, "end", "entity", coach);
+    }
+
+    @Test
+    @Order(4)
+    void shouldMoveAPhoneWithItsClientAlsoInALaterConnection() throws Exception {
+        for (int degrees : List.of(22, 23)) {
+            MqttTestClient phone = cluster.add(MqttTestClient.connected(stack.mqttPort(), "phone-" + degrees));
+            phone.publish("hereabouts/location", AT_LEAST_ONCE, "POINT (" + degrees + " 5)");
+            phone.publish("battery", AT_LEAST_ONCE, "{}", "entity", "phone/2");
+
+            await().untilAsserted(() -> assertThat(
+                            api.expect(200, "GET", "state/phone%2F2", "").toString())
+                    .contains("[" + degrees + ".0,5.0]"));
+        }
     }
 
     @Test

@@ -61,6 +61,7 @@ public final class EntityTrack {
     private final Contributions contributions;
     private boolean areContributionsCurrent;
     private long lastHeard;
+    private boolean hasOwnPosition;
     private boolean changed;
 
     /**
@@ -74,6 +75,7 @@ public final class EntityTrack {
     public EntityTrack(String entity, String owner, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
         this.owner = owner;
         this.lastHeard = stored == null ? NOT_HEARD : stored.getLastHeard();
+        this.hasOwnPosition = stored != null && stored.getHasOwnPosition();
         this.budget = new StateBudget(stored);
         this.where = whereabouts(entity, stored, resolved, now);
         this.silence =
@@ -143,6 +145,7 @@ public final class EntityTrack {
             return Outcome.APPLIED;
         }
         boolean isFirst = !isHeard();
+        hasOwnPosition |= report.isLive() && report.isOwnFix();
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
         }
@@ -353,7 +356,8 @@ public final class EntityTrack {
                 where.late().toRecords(),
                 contributions.toStored(),
                 values.replayed().payloads(),
-                late.toRecords());
+                late.toRecords(),
+                hasOwnPosition);
     }
 
     /**

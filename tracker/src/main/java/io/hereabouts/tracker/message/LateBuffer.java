@@ -146,6 +146,7 @@ public final class LateBuffer {
                 Report.NO_USER,
                 new Reading(publication, message.getTime(), message.getHasDeviceTime(), /* isLive= */ true),
                 at == null ? null : Report.fixOf(entity, at, /* isLive= */ true, message.getAppendedAt()),
+                /* isOwnFix= */ false,
                 message.getAppendedAt(),
                 /* isWill= */ false,
                 message.getForAlarms());

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param sender who has sent the publication: {@link #USER} and a user name, {@link #TOOL} and the name of a tool that
  *     writes directly to Kafka, or {@link #NO_USER}
  * @param fix the location and time that the publication reports; null if it has no location
+ * @param isOwnFix whether the publication has reported a fix {@linkplain Fixes#isOwn of its own}
  * @param appendedAt the time at which Kafka stored the publication
  * @param isWill whether the publication is the will of the entity's client
  * @param isForAlarms false if alarms must ignore the publication
@@ -35,6 +36,7 @@ public record Report(
         String sender,
         Reading reading,
         @Nullable Fix fix,
+        boolean isOwnFix,
         long appendedAt,
         boolean isWill,
         boolean isForAlarms) {
@@ -66,6 +68,7 @@ public record Report(
                     senderOf(publication, headers),
                     Reading.of(publication, names, appendedAt),
                     fix,
+                    fix != null && Fixes.isOwn(publication, names),
                     appendedAt,
                     WillHeader.isIn(headers),
                     /* isForAlarms= */ true);
@@ -147,6 +150,6 @@ public record Report(
 
     /** Returns this report without the parts that can make an entity's state too large. */
     public Report withoutFixAndAlarms() {
-        return new Report(entity, sender, reading, null, appendedAt, isWill, /* isForAlarms= */ false);
+        return new Report(entity, sender, reading, null, isOwnFix, appendedAt, isWill, /* isForAlarms= */ false);
     }
 }

@@ -6,7 +6,9 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.HeapSizes;
 import io.hereabouts.runtime.ops.SharedBudget;
+import io.hereabouts.schemas.kafka.OwnPositionHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,12 +42,12 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     private static final Duration ANY_AGE = Duration.ofMillis(Long.MAX_VALUE / 2);
 
-    private record Owned(Position position, @Nullable String owner) {}
+    private record Known(Position position, @Nullable String owner, boolean hasOwnPosition) {}
 
     private final Duration maxAge;
     private final Clock clock;
     private final @Nullable Function<Positions, StateFollower> followerOf;
-    private final Map<String, Owned> positions = new ConcurrentHashMap<>();
+    private final Map<String, Known> positions = new ConcurrentHashMap<>();
     private final SharedBudget memory;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
@@ -118,8 +121,14 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     /** Returns where an entity is; null if it has no recent live fix, and while the positions are not loaded. */
     public @Nullable Position of(String entity) {
-        Owned known = isLoaded() ? positions.get(entity) : null;
+        Known known = isLoaded() ? positions.get(entity) : null;
         return known != null && isRecent(known.position) ? known.position : null;
+    }
+
+    /** Returns whether an entity with a position was marked by the {@link OwnPositionHeader}. */
+    public boolean hasOwnPosition(String entity) {
+        Known known = positions.get(entity);
+        return known != null && known.hasOwnPosition;
     }
 
     /** Returns false while the Kafka topic is being read for the first time, or again after a truncation. */
@@ -133,21 +142,21 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     /** Sets or removes the position of an entity. Only one thread may call this method. */
     public void put(String entity, @Nullable Position position) {
-        var _ = put(entity, position, null);
+        var _ = put(entity, position, null, /* hasOwnPosition= */ false);
     }
 
     /** Returns whether the entity has a new position, or has lost its position. */
-    private boolean put(String entity, @Nullable Position position, @Nullable String owner) {
-        Owned before = positions.get(entity);
+    private boolean put(String entity, @Nullable Position position, @Nullable String owner, boolean hasOwnPosition) {
+        Known before = positions.get(entity);
         if (position == null || !isRecent(position)) {
             remove(entity);
             return before != null;
         }
-        if (before == null ? !admit(entity, owner) : position.equals(before.position)) {
+        if (before == null && !admit(entity, owner)) {
             return false;
         }
-        positions.put(entity, new Owned(position, before == null ? owner : before.owner));
-        return true;
+        positions.put(entity, new Known(position, before == null ? owner : before.owner, hasOwnPosition));
+        return before == null || !position.equals(before.position);
     }
 
     private boolean admit(String entity, @Nullable String owner) {
@@ -160,7 +169,7 @@ public final class Positions implements HealthCheck, AutoCloseable {
     }
 
     private void remove(String entity) {
-        Owned removed = positions.remove(entity);
+        Known removed = positions.remove(entity);
         if (removed != null) {
             memory.add(removed.owner, -bytesOf(entity));
         }
@@ -202,7 +211,17 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
         @Override
         public void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException {
-            if (put(id.value(), Position.decode(value), owner)) {
+            update(id, value, owner, /* hasOwnPosition= */ false);
+        }
+
+        @Override
+        public void applyRecord(EntityId id, byte @Nullable [] value, Headers headers) throws UndecodableException {
+            update(id, value, UserHeader.read(headers), OwnPositionHeader.isIn(headers));
+        }
+
+        private void update(EntityId id, byte @Nullable [] value, @Nullable String owner, boolean hasOwnPosition)
+                throws UndecodableException {
+            if (put(id.value(), Position.decode(value), owner, hasOwnPosition)) {
                 onChange.accept(id.value());
             }
         }

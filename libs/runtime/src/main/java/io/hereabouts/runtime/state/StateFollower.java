@@ -23,6 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,11 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
          * @throws UndecodableException if the value is not a valid state
          */
         void apply(EntityId id, byte @Nullable [] value, @Nullable String owner) throws UndecodableException;
+
+        /** Applies a record with its headers. Only a table that needs more than the owner overrides this method. */
+        default void applyRecord(EntityId id, byte @Nullable [] value, Headers headers) throws UndecodableException {
+            apply(id, value, UserHeader.read(headers));
+        }
 
         /** Removes all entities, because the Kafka topic was truncated or recreated, and is now loaded again. */
         void clear();
@@ -140,7 +146,7 @@ public final class StateFollower implements HealthCheck, AutoCloseable {
         try {
             EntityId id = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
             try {
-                table.apply(id, record.value(), UserHeader.read(record.headers()));
+                table.applyRecord(id, record.value(), record.headers());
             } catch (UnknownSchemaException e) {
                 // The state that the record has replaced must not pass for the latest one.
                 table.apply(id, null, null);
