@@ -4,9 +4,13 @@ import io.hereabouts.schemas.record.UnknownSchemaException;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.rules.PendingRules;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.MemberScan;
 import io.hereabouts.tracker.time.Uptime;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,20 +27,24 @@ final class Sweep {
     private final Forgetting forgetting;
     private final MemberScan members;
     private final Supplier<ResolvedRules> rules;
+    private final RuleStarts starts;
 
     /** The entity id at which the running sweep continues; null if none is running. */
     private @Nullable String position;
 
     private long sweptEpoch = -1;
+    private PendingRules sweptPending = PendingRules.NONE;
+    private long sweptStarts;
     private long sweptForgotten;
     private long sweptAt;
 
-    Sweep(Tracks tracks, Forgetting forgetting, MemberScan members, Supplier<ResolvedRules> rules) {
+    Sweep(Tracks tracks, Forgetting forgetting, MemberScan members, Supplier<ResolvedRules> rules, RuleStarts starts) {
         this.tracks = tracks;
         this.store = tracks.store();
         this.forgetting = forgetting;
         this.members = members;
         this.rules = rules;
+        this.starts = starts;
     }
 
     /** Begins a sweep if one is due, and visits entities until none is left or the deadline has passed. */
@@ -60,9 +68,12 @@ final class Sweep {
         long epoch = rules.get().epoch();
         long forgotten = rules.get().geofences().moving().forgottenAt();
         boolean isExpiryDue = processed.until() - sweptAt >= forgetting.expiryInterval();
-        if (epoch != sweptEpoch || forgotten != sweptForgotten || isExpiryDue) {
+        PendingRules pending = starts.pending(rules.get().times());
+        if (epoch != sweptEpoch || starts.changes() != sweptStarts || forgotten != sweptForgotten || isExpiryDue) {
             position = "";
             sweptEpoch = epoch;
+            sweptPending = pending;
+            sweptStarts = starts.changes();
             sweptForgotten = forgotten;
             sweptAt = processed.until();
             members.request();
@@ -72,7 +83,11 @@ final class Sweep {
     /** Adds the members of silence rules that have no state, unless entities are still being visited or deleted. */
     void addMembers(long deadline) {
         if (position == null && !store.isForgetting()) {
-            members.resume(rules.get().members().values(), this::watch, deadline);
+            List<Set<String>> ofStartedRules = rules.get().members().entrySet().stream()
+                    .filter(rule -> !sweptPending.silenceRules().contains(rule.getKey()))
+                    .map(Map.Entry::getValue)
+                    .toList();
+            members.resume(ofStartedRules, this::watch, deadline);
         }
     }
 

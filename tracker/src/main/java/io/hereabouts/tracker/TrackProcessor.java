@@ -47,6 +47,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private List<Cancellable> punctuations = List.of();
     private Commits commits;
     private EntityTimers timers;
+    private RuleStarts starts;
     private Tracks tracks;
     private TaskDeadLetters deadLetters;
     private Updates updates;
@@ -79,11 +80,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         timers = new EntityTimers(clock, partition, partitions, context::currentSystemTimeMs);
         TaskOutput output = new TaskOutput(context, partitions, commits, config.names(), metrics);
         MemberScan members = new MemberScan(partition, partitions);
-        tracks = new Tracks(context, quota, config.memory().cachedStates(), rules, timers, members, output);
+        starts = new RuleStarts(() -> clock.processedUntil(partition), context::currentSystemTimeMs);
+        tracks = new Tracks(context, quota, config.memory().cachedStates(), rules, starts, timers, members, output);
         deadLetters = new TaskDeadLetters(context);
         updates = new Updates(tracks, clock, deadLetters);
         forgetting = new Forgetting(tracks, output, config.retention());
-        sweep = new Sweep(tracks, forgetting, members, rules);
+        sweep = new Sweep(tracks, forgetting, members, rules, starts);
 
         commits.add(context, tracks.store()::flush);
         punctuations = List.of(
@@ -95,6 +97,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     public void process(Record<byte[], byte[]> record) {
         commits.scheduleWithin(context(), Commits.REGULAR_INTERVAL);
         timers.recordRead(record.timestamp());
+        starts.recordRead(record.timestamp());
         try {
             if (!Keys.isProbe(record.key())) {
                 metrics.publication(dispatch(record));

@@ -156,7 +156,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         RulesInUse wanted = stored.current();
         boolean hasResolved = resolved.getCount() == 0;
         try {
-            if (resolver.update(wanted.rules(), INTERVAL)) {
+            if (resolver.update(wanted.rules(), wanted.times(), INTERVAL)) {
                 version = wanted.version().number();
                 metrics.rules(resolver);
                 resolved.countDown();

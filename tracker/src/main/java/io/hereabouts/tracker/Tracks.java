@@ -42,6 +42,7 @@ final class Tracks {
     private final ProcessorContext<byte[], byte[]> context;
     private final EntityStore store;
     private final Supplier<ResolvedRules> rules;
+    private final RuleStarts starts;
     private final EntityTimers timers;
     private final MemberScan members;
     private final TaskOutput output;
@@ -58,11 +59,13 @@ final class Tracks {
             EntityQuota quota,
             long cacheBytes,
             Supplier<ResolvedRules> rules,
+            RuleStarts starts,
             EntityTimers timers,
             MemberScan members,
             TaskOutput output) {
         this.context = context;
         this.rules = rules;
+        this.starts = starts;
         this.timers = timers;
         this.members = members;
         this.output = output;
@@ -74,7 +77,29 @@ final class Tracks {
     }
 
     EntityTrack load(String entity, String owner, @Nullable TrackedEntity stored) {
-        return new EntityTrack(entity, owner, stored, rules.get(), context.currentSystemTimeMs());
+        return load(entity, owner, stored, context.currentSystemTimeMs());
+    }
+
+    private EntityTrack load(String entity, String owner, @Nullable TrackedEntity stored, long now) {
+        ResolvedRules current = rules.get();
+        return new EntityTrack(entity, owner, stored, current, starts.pending(current.times()), now);
+    }
+
+    /**
+     * Applies the rules that have started since an entity's last publication, before the next one is applied. The
+     * {@link Sweep} may not have reached the entity yet, and without its visit, the next fix would cause no exit.
+     *
+     * @return the entity's state afterward
+     */
+    @Nullable
+    TrackedEntity startNewRules(String entity, TrackedEntity stored) {
+        long start = starts.lastStart(rules.get().times());
+        if (stored.getLastHeard() >= start) {
+            return stored;
+        }
+        long now = starts.hasBacklog() ? Math.min(start, starts.position()) : starts.position();
+        refresh(entity, stored, Uptime.NONE, now);
+        return store.getIfReadable(entity);
     }
 
     /**
@@ -119,7 +144,14 @@ final class Tracks {
 
     /** Applies the current rules and geofences and the due timers to an entity, without a publication. */
     void refresh(String entity, TrackedEntity stored, Uptime processed) {
-        EntityTrack track = load(entity, stored.getOwner(), stored);
+        // A visit that a new rule finds must not begin after the fixes that are still waiting in the backlog.
+        boolean isDatedBack = starts.hasBacklog()
+                && stored.getLastHeard() < starts.lastStart(rules.get().times());
+        refresh(entity, stored, processed, isDatedBack ? starts.position() : context.currentSystemTimeMs());
+    }
+
+    private void refresh(String entity, TrackedEntity stored, Uptime processed, long now) {
+        EntityTrack track = load(entity, stored.getOwner(), stored, now);
         track.reconcileVisits();
         track.testState(timers.processed());
         track.fireTimers(processed);

@@ -54,6 +54,9 @@ final class Updates {
         if (stored == null && !store.admits(entity, report.sender(), /* isReplayed= */ !report.isLive())) {
             return Outcome.OVER_LIMIT;
         }
+        if (stored != null && report.isLive()) {
+            stored = tracks.startNewRules(entity, stored);
+        }
         EntityTrack track = load(report, stored);
         Outcome outcome;
         try {

@@ -12,6 +12,7 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.store.RuleTimes;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.EntityState;
@@ -50,6 +51,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -96,6 +99,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     private int backlogStart = -1;
     private TopologyTestDriver driver;
     private RuleSet document = RuleSet.NONE;
+    private RuleTimes times = RuleTimes.NONE;
     private long now = START.toEpochMilli();
     private Uptime latest = Uptime.NONE.plus(0, now);
     private long processedUntil = now;
@@ -210,9 +214,20 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
         backlogStart = -1;
     }
 
+    /** Processes the first of the waiting publications. */
+    public void processNext() {
+        process(publications.get(backlogStart++));
+    }
+
     public void useRules(String yaml) throws Exception {
         document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
-        resolver.update(document, Duration.ZERO);
+        resolver.update(document, times, Duration.ZERO);
+    }
+
+    /** Like {@link #useRules}, but the rules with these paths, such as {@code alarms.sos}, were added at a time. */
+    public void addRules(String yaml, long addedAt, String... paths) throws Exception {
+        times = new RuleTimes(Stream.of(paths).collect(Collectors.toMap(path -> path, path -> addedAt)));
+        useRules(yaml);
     }
 
     public void useNoRules() throws Exception {
@@ -230,7 +245,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     public void change(ChangeSet changes) throws Exception {
         world.apply(changes);
-        resolver.update(document, Duration.ZERO);
+        resolver.update(document, times, Duration.ZERO);
     }
 
     public void addSite(String id, String wkt) throws Exception {

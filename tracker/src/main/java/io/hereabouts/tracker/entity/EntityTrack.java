@@ -1,7 +1,9 @@
 package io.hereabouts.tracker.entity;
 
 import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.EntityState;
@@ -26,6 +28,7 @@ import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.tracker.rules.PendingRules;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.SilenceTimers;
 import io.hereabouts.tracker.time.Uptime;
@@ -72,17 +75,29 @@ public final class EntityTrack {
      * @param stored the stored state, or null for a new entity
      * @param now the time to use for the events that changes of geofences cause
      */
-    public EntityTrack(String entity, String owner, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
+    public EntityTrack(
+            String entity,
+            String owner,
+            @Nullable TrackedEntity stored,
+            ResolvedRules resolved,
+            PendingRules pending,
+            long now) {
         this.owner = owner;
         this.lastHeard = stored == null ? NOT_HEARD : stored.getLastHeard();
         this.hasOwnPosition = stored != null && stored.getHasOwnPosition();
         this.budget = new StateBudget(stored);
-        this.where = whereabouts(entity, stored, resolved, now);
-        this.silence =
-                new SilenceTimers(entity, stored, resolved.geofences().document(), resolved.members(), now, events);
+        this.where = whereabouts(entity, stored, resolved, pending, now);
+        RuleSet document = resolved.geofences().document();
+        List<SilenceRule> silenceRules = pending.silenceRulesFor(stored, document.silenceRules());
+        this.silence = new SilenceTimers(entity, stored, document, silenceRules, resolved.members(), now, events);
         this.values = new EntityValues(stored, silence.hasOwnLiveMessages());
         this.alarms = new EntityAlarms(
-                stored == null ? List.of() : stored.getAlarmTracks(), resolved.alarms(), where, now, events, budget);
+                stored == null ? List.of() : stored.getAlarmTracks(),
+                pending.alarmsFor(stored, resolved.alarms()),
+                where,
+                now,
+                events,
+                budget);
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
         this.live = new LiveTimeline(values, silence, alarms, late);
         this.contributions = new Contributions(
@@ -94,8 +109,9 @@ public final class EntityTrack {
                 budget);
     }
 
-    private Whereabouts whereabouts(String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, long now) {
-        CollectionRules rules = resolved.geofences();
+    private Whereabouts whereabouts(
+            String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, PendingRules pending, long now) {
+        CollectionRules rules = resolved.geofences().withPending(pending.collections());
         GeofenceVisits visits = GeofenceVisits.live(entity, owner, now, events, budget);
         Trip trip = stored == null
                 ? new Trip(rules, visits, null, null, List.of())

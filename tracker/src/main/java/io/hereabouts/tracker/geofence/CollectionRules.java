@@ -10,14 +10,21 @@ import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for geofence collections, with their geofences. Immutable, except for the positions in {@code moving}.
  *
  * @param collections the collections with fixed geofences by name. A collection is missing until it has been resolved.
+ * @param pending the names of the collections that begin no track yet, because the publications are from before them
  */
-public record CollectionRules(RuleSet document, Map<String, GeofenceCollection> collections, MovingEntities moving) {
+public record CollectionRules(
+        RuleSet document, Map<String, GeofenceCollection> collections, MovingEntities moving, Set<String> pending) {
+
+    public CollectionRules withPending(Set<String> names) {
+        return names.equals(pending) ? this : new CollectionRules(document, collections, moving, names);
+    }
 
     /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */
     private boolean definesCollection(String name) {

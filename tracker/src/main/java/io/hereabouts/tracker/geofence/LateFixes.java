@@ -207,7 +207,8 @@ public final class LateFixes {
     /** Applies a fix to the tracks at the start of a gap. Returns null if testing it takes too much work. */
     private @Nullable Step step(TripGap gap, Fix fix, String topic) {
         GeofenceVisits late = visits.withOwnEvents();
-        CollectionRules fixed = new CollectionRules(rules.document(), rules.collections(), MovingEntities.NONE);
+        CollectionRules fixed =
+                new CollectionRules(rules.document(), rules.collections(), MovingEntities.NONE, rules.pending());
         Trip trip = new Trip(fixed, late, GeofenceVisits.stateAfter(null, fix), topic, gap.getTracks());
         // The live trip has already ended the visits to the geofences that were removed meanwhile.
         late.events().clear();

@@ -144,7 +144,7 @@ public final class Trip {
         changed = true;
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
-            if (isLate || checkSpeed(rule, reported, topic, last)) {
+            if (!isPending(rule) && (isLate || checkSpeed(rule, reported, topic, last))) {
                 test(rule, reported, topic, last, isLate);
             }
         }
@@ -156,6 +156,10 @@ public final class Trip {
     public @Nullable StateFix fixAfter(@Nullable Fix reported) {
         StateFix next = reported == null ? null : GeofenceVisits.stateAfter(fix, reported);
         return next == null || isLate(next) ? fix : next;
+    }
+
+    private boolean isPending(CollectionRule rule) {
+        return rules.pending().contains(rule.name()) && trackOf(rule.name()) == null;
     }
 
     private boolean isLate(StateFix next) {
@@ -260,7 +264,7 @@ public final class Trip {
             GeofenceCollection collection = rules.collections().get(rule.name());
             int firstOfCollection = visits.events().size();
             try {
-                if (collection != null) {
+                if (collection != null && !isPending(rule)) {
                     reconcile(collection, fix);
                 }
             } catch (TooComplexException e) {

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.rules;
 
+import io.hereabouts.rules.store.RuleTimes;
 import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
 import io.hereabouts.tracker.geofence.CollectionRules;
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param members the entity ids of each silence rule with {@code entities}, by its name. A rule is missing until it has
  *     been resolved once.
  * @param alarms the alarms by name, in the order of the document
+ * @param times when the rules were added
  * @param world what the alarms need to know about entities, which always follows the newest world version
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences, or of the members of a silence rule or an aggregate
@@ -23,6 +25,7 @@ public record ResolvedRules(
         Map<String, Set<String>> members,
         Aggregates aggregates,
         Map<String, Alarm> alarms,
+        RuleTimes times,
         WorldEntities world,
         long epoch) {
 

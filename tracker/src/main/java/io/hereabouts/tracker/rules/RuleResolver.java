@@ -8,6 +8,7 @@ import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.rules.store.RuleTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.status.RuleProblem;
 import io.hereabouts.tracker.aggregate.Aggregate;
@@ -140,6 +141,11 @@ public final class RuleResolver {
         return all;
     }
 
+    /** Calls {@link #update(RuleSet, RuleTimes, Duration)} for rules that apply to publications of any age. */
+    public boolean update(RuleSet document, Duration wait) throws WorldUnavailableException, InterruptedException {
+        return update(document, RuleTimes.NONE, wait);
+    }
+
     /**
      * Resolves the rules that are new or are affected by a change, and updates {@link #rules}. If the collections with
      * moving geofences have changed, waits until their positions are loaded. The first call leaves the
@@ -150,7 +156,8 @@ public final class RuleResolver {
      * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
      *     call tries again.
      */
-    public boolean update(RuleSet document, Duration wait) throws WorldUnavailableException, InterruptedException {
+    public boolean update(RuleSet document, RuleTimes times, Duration wait)
+            throws WorldUnavailableException, InterruptedException {
         ResolvedRules before = rules;
         boolean isNewDocument = before == null || !before.geofences().document().equals(document);
         if (worldVersion < 0) {
@@ -185,10 +192,11 @@ public final class RuleResolver {
         changesOfRead = entities.changesOfRead();
         updateProblems(moving, document, aggregates);
         rules = new ResolvedRules(
-                new CollectionRules(document, geofences, moving),
+                new CollectionRules(document, geofences, moving, /* pending= */ Set.of()),
                 members,
                 new Aggregates(document, aggregates),
                 alarmsOf(document, before),
+                times,
                 entities,
                 epoch);
         return true;

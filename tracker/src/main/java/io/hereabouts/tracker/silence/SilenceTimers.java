@@ -51,17 +51,19 @@ public final class SilenceTimers {
      * Creates a working copy of the stored timers, without those that the current rules no longer define.
      *
      * @param stored the stored state, or null for a new entity
+     * @param rules the silence rules of the document that apply to the entity already
      * @param now the time at which the entity joins the rules that have it as a new member
      */
     public SilenceTimers(
             String entity,
             @Nullable TrackedEntity stored,
             RuleSet document,
+            List<SilenceRule> rules,
             Map<String, Set<String>> membersByRule,
             long now,
             List<TrackerEvent> events) {
         this.entity = entity;
-        this.rules = document.silenceRules();
+        this.rules = rules;
         this.membersByRule = membersByRule;
         this.now = now;
         this.events = events;

@@ -11,11 +11,12 @@ import java.util.stream.Collectors;
 /**
  * The rules that a process uses: the newest stored version that is valid for this process. Immutable.
  *
+ * @param times when the rules were added
  * @param refusal the reason why the process does not use the newest version; empty if it does
  */
-public record RulesInUse(RulesVersion version, RuleSet rules, Optional<String> refusal) {
+public record RulesInUse(RulesVersion version, RuleSet rules, RuleTimes times, Optional<String> refusal) {
 
-    static final RulesInUse NONE = new RulesInUse(RulesVersion.NONE, RuleSet.NONE, Optional.empty());
+    static final RulesInUse NONE = new RulesInUse(RulesVersion.NONE, RuleSet.NONE, RuleTimes.NONE, Optional.empty());
 
     private static final int REPORTED_PROBLEMS = 3;
 
@@ -38,12 +39,13 @@ public record RulesInUse(RulesVersion version, RuleSet rules, Optional<String> r
                 break;
             }
             try {
-                return new RulesInUse(candidate, RuleSet.parse(candidate.text(), limits), why);
+                RuleSet parsed = RuleSet.parse(candidate.text(), limits);
+                return new RulesInUse(candidate, parsed, new RuleTimes(candidate.rules()), why);
             } catch (InvalidDocumentException | RuntimeException | StackOverflowError e) {
                 why = why.or(() -> Optional.of("version " + candidate.number() + " is invalid: " + describe(e)));
             }
         }
-        return new RulesInUse(version, rules, why);
+        return new RulesInUse(version, rules, times, why);
     }
 
     private static String describe(Throwable failure) {

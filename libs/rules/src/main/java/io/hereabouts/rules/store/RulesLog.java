@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -60,7 +61,8 @@ final class RulesLog {
                     new String(record.value(), UTF_8),
                     user,
                     record.timestamp(),
-                    WebhooksHeader.read(record.headers()));
+                    TimesHeader.WEBHOOKS.read(record.headers()).orElse(Map.of()),
+                    TimesHeader.RULES.read(record.headers()));
             newestKey = key;
             newestOffset = record.offset();
             versions.put(key, newest);

@@ -74,7 +74,8 @@ public final class RulesStore implements AutoCloseable {
         String key = RulesLog.keyAfter(base.number());
         var record = new ProducerRecord<>(partition.topic(), 0, key.getBytes(UTF_8), text.getBytes(UTF_8));
         UserHeader.write(record.headers(), user);
-        WebhooksHeader.write(record.headers(), base.webhooks());
+        TimesHeader.WEBHOOKS.write(record.headers(), base.webhooks());
+        TimesHeader.RULES.write(record.headers(), base.rules());
         KafkaProducer<byte[], byte[]> producer = openProducer();
         try {
             producer.send(record).get();

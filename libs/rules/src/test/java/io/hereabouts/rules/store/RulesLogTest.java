@@ -8,6 +8,7 @@ import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -73,11 +74,18 @@ class RulesLogTest {
     void shouldKeepTheRulesInUseIfNoVersionIsValid() {
         log.apply(record("1|a", VANS));
         RulesInUse used = RulesInUse.NONE.next(log.versions(), DescriptorLimits.DEFAULT);
-        List<RulesVersion> invalid = List.of(new RulesVersion(30, "\0", "", 0, Map.of()));
+        List<RulesVersion> invalid = List.of(new RulesVersion(30, "\0", "", 0, Map.of(), Optional.empty()));
 
         assertThat(used.next(invalid, DescriptorLimits.DEFAULT).rules()).isSameAs(used.rules());
         assertThat(RulesInUse.NONE.next(invalid, DescriptorLimits.DEFAULT).rules())
                 .isSameAs(RuleSet.NONE);
+    }
+
+    @Test
+    void shouldApplyTheRulesOfAnEarlierReleaseToAllMessages() {
+        log.apply(record("1|a", VANS));
+
+        assertThat(log.newest().rules()).isEqualTo(Map.of("silence.vans", 0L));
     }
 
     private static ConsumerRecord<byte[], byte[]> record(String key, @Nullable String text) {

@@ -106,6 +106,17 @@ class RulesStoreIT {
     }
 
     @Test
+    void shouldKeepTheTimeOfARuleUntilItIsRemoved() {
+        RulesVersion first = store.set("silence: {a: {after: 5}, b: {after: 5}}", "");
+        store.set("silence: {a: {after: 6}}", "");
+        store.set("{ malformed", "");
+        RulesVersion last = store.set("silence: {a: {after: 7}, b: {after: 5}}", "");
+
+        assertThat(last.rules()).isEqualTo(Map.of("silence.a", first.storedAt(), "silence.b", last.storedAt()));
+        assertThat(follow().current().times().latest()).isEqualTo(last.storedAt());
+    }
+
+    @Test
     void shouldReadOnlyNewVersionsUnlessTheTopicWasRecreated() throws Exception {
         RulesVersion first = store.set(silence("a"), "");
         store.set(silence("b"), "");
