@@ -183,4 +183,38 @@ class SecuredRestartIT {
             await().untilAsserted(() -> assertThat(near.payloads()).containsExactly("in the zone"));
         }
     }
+
+    @Test
+    void shouldNotAuthorizeEarlierMessagesByANeighborhoodThatTakesTheirName() {
+        String forbidden = EdgeStack.descriptor("zone/18");
+        secured.pipeline.define(EdgeStack.neighborhood(forbidden), "road/1");
+        try (Edge open = secured.edge("open");
+                MqttTestClient near = MqttTestClient.builder(secured.edge.port(), "near")
+                        .credentials("watcher", "secret")
+                        .manualAcknowledgement()
+                        .build()) {
+            try (MqttTestClient before =
+                    MqttTestClient.create(open.port(), "near").startSession(600)) {
+                before.subscribe("chat/a", QOS_1);
+                before.subscribe("traffic/#", QOS_1, "neighborhood", forbidden, "neighborhood-id", "mine");
+            }
+            publish(open, "chat/a", "first");
+            publish(open, "traffic/x", "elsewhere", "entity", "road/1");
+
+            // The first message holds back the second one until it is acknowledged.
+            near.blocking()
+                    .connectWith()
+                    .cleanStart(false)
+                    .restrictions()
+                    .receiveMaximum(1)
+                    .applyRestrictions()
+                    .send();
+            near.subscribe("traffic/#", QOS_1, "neighborhood", SecuredStack.ZONE, "neighborhood-id", "mine");
+            publish(secured.edge, "traffic/x", "in the zone", "entity", "road/7");
+            await().until(() -> !near.received().isEmpty());
+            near.received().element().acknowledge();
+
+            await().untilAsserted(() -> assertThat(near.payloads()).containsExactly("first", "in the zone"));
+        }
+    }
 }

@@ -4,14 +4,13 @@ import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.model.geofence.Event;
 import io.hereabouts.schemas.mqtt.SystemTopics;
-import io.hereabouts.schemas.subscription.Subscription;
 import io.hereabouts.security.ConstraintFacts;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,19 +40,19 @@ public final class CopyAuthorizer {
         }
         Grants grants = client.grants();
         CopyForm form = queued.form();
-        if (form.names().isEmpty()
-                && form.events().isEmpty()
-                && form.topicPrefix().isEmpty()) {
+        if (form.isOfPlainSubscriptions()) {
             return grants.mayRead(topic, ConstraintFacts.PLAIN) || SystemTopics.isStatus(topic) ? queued : null;
         }
-        List<Cause> causes = queued.causes().isEmpty() ? inferCauses(queued, topic) : queued.causes();
+        boolean isPresumed =
+                queued.causes().isEmpty() || queued.causes().getFirst().presumedOn() != null;
+        List<Cause> causes = isPresumed ? presumedCauses(queued, topic) : queued.causes();
         List<Cause> allowed = causes.stream()
                 .filter(cause -> grants.mayRead(topic, cause.selection()))
                 .toList();
         if (allowed.isEmpty()) {
             return null;
         }
-        Recipient rest = allowed.size() == queued.causes().size() ? queued : restrict(queued, allowed);
+        Recipient rest = !isPresumed && allowed.size() == causes.size() ? queued : restrict(queued, allowed);
         return allowed.stream().anyMatch(Cause::covered) || grants.mayRead(topic, ConstraintFacts.PLAIN)
                 ? rest
                 : rest.with(form.topicPrefix(), rest.form().events(), /* redacted= */ true);
@@ -81,24 +80,16 @@ public final class CopyAuthorizer {
                 queued.client(), queued.qos(), identifiers, queued.retain(), queued.group(), form, allowed);
     }
 
-    /** Finds the subscriptions of a copy that was queued without causes, by their names. */
-    private List<Cause> inferCauses(Recipient queued, String topic) {
-        List<Cause> causes = new ArrayList<>();
-        for (Subscription each : subscriptions.ofClient(queued.client())) {
-            if (!each.topicFilter().matches(topic) || each.constraint().isSuspended()) {
-                continue;
-            }
-            CopyForm own = Recipients.of(each, queued.qos()).form();
-            if (each.constraint().detection() != null) {
-                queued.form().events().stream()
-                        .filter(event -> event.name().equals(Recipients.nameInEvents(each)))
-                        .forEach(event -> causes.add(Cause.of(each)
-                                .withEvent(event, event.event() != Event.EXIT && event.event() != Event.CROSS)));
-            } else if (own.topicPrefix().equals(queued.form().topicPrefix())
-                    && queued.names().containsAll(own.names())) {
-                causes.add(Cause.of(each));
-            }
-        }
-        return causes;
+    /**
+     * Returns the presumed causes that apply to a topic name. The client's present plain subscriptions count too,
+     * because they reveal nothing that the client could not receive anyway.
+     */
+    private List<Cause> presumedCauses(Recipient queued, String topic) {
+        Stream<Cause> constrained = queued.causes().stream()
+                .filter(cause -> Objects.requireNonNull(cause.presumedOn()).matches(topic));
+        Stream<Cause> plain = subscriptions.ofClient(queued.client()).stream()
+                .filter(each -> !each.isConstrained() && each.topicFilter().matches(topic))
+                .map(Cause::of);
+        return (queued.form().topicPrefix().isEmpty() ? Stream.concat(constrained, plain) : constrained).toList();
     }
 }

@@ -55,6 +55,11 @@ public record CopyForm(
         }
     }
 
+    /** Returns whether no subscription with a constraint has caused the copy. */
+    boolean isOfPlainSubscriptions() {
+        return names.isEmpty() && events.isEmpty() && topicPrefix.isEmpty();
+    }
+
     /** Returns the topic name on which the copy is authorized, which lacks the prefix. */
     public String topicOf(Message message) {
         return gone == null ? message.publication().getTopic() : gone.topic();

@@ -31,7 +31,8 @@ final class Copy {
     /** The record of the message. It changes when the message is {@linkplain Parking parked}. */
     RecordRef ref;
 
-    final Recipient recipient;
+    /** Changes only when a restored copy {@linkplain Outbox#presumeCauses gets its causes}. */
+    Recipient recipient;
 
     /** The {@linkplain Outboxes#nextRound round} (interval between checkpoints) in which the copy was queued. */
     final int round;

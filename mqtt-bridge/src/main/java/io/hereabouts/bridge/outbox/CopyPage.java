@@ -2,6 +2,7 @@ package io.hereabouts.bridge.outbox;
 
 import io.hereabouts.bridge.delivery.Cause;
 import io.hereabouts.bridge.delivery.CopyForm;
+import io.hereabouts.bridge.delivery.PresumedCauses;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.event.Gone;
@@ -41,16 +42,18 @@ import org.apache.kafka.common.TopicPartition;
  * @param size the number of copies
  * @param unsharedQos1 the number of QoS 1 copies that belong to no shared subscription
  * @param unsharedQos2 the number of QoS 2 copies that belong to no shared subscription
+ * @param lacksCauses whether a copy {@linkplain PresumedCauses#areNeeded needs causes} before it can be authorized
  * @param needs for each Kafka topic, the lowest offset that a copy refers to
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity
-record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map<String, Long> needs) {
+record CopyPage(
+        byte[] framed, int size, int unsharedQos1, int unsharedQos2, boolean lacksCauses, Map<String, Long> needs) {
 
     private record Kind(TopicPartition log, Recipient recipient) {}
 
     /** The page without copies. Both ends of most stored queues are empty. */
     private static final CopyPage EMPTY =
-            new CopyPage(Framing.encode(new QueuePage(List.of(), List.of(), List.of())), 0, 0, 0, Map.of());
+            new CopyPage(Framing.encode(new QueuePage(List.of(), List.of(), List.of())), 0, 0, 0, false, Map.of());
 
     static CopyPage of(Collection<Copy> copies) {
         if (copies.isEmpty()) {
@@ -154,7 +157,9 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
     private static CopyPage summarize(byte[] framed, Collection<Copy> copies) {
         Map<String, Long> needs = new HashMap<>();
         int[] unsharedByQos = new int[3];
+        boolean lacksCauses = false;
         for (Copy copy : copies) {
+            lacksCauses |= PresumedCauses.areNeeded(copy.recipient);
             if (copy.ref.offset() < needs.getOrDefault(copy.ref.log().topic(), Long.MAX_VALUE)) {
                 needs.put(copy.ref.log().topic(), copy.ref.offset());
             }
@@ -162,7 +167,7 @@ record CopyPage(byte[] framed, int size, int unsharedQos1, int unsharedQos2, Map
                 unsharedByQos[copy.recipient.qos()]++;
             }
         }
-        return new CopyPage(framed, copies.size(), unsharedByQos[1], unsharedByQos[2], Map.copyOf(needs));
+        return new CopyPage(framed, copies.size(), unsharedByQos[1], unsharedByQos[2], lacksCauses, Map.copyOf(needs));
     }
 
     private static CopyKind encode(Kind kind, Map<Cause, Integer> causes) {

@@ -1,14 +1,19 @@
 package io.hereabouts.bridge.outbox;
 
 import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.PresumedCauses;
+import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -63,6 +68,9 @@ public final class Outbox {
      * {@link #hasChanged}.
      */
     boolean changed;
+
+    /** See {@link #lacksCauses()}. */
+    boolean lacksCauses;
 
     /** See {@link #hasUnlistedChanges}. */
     boolean unlisted;
@@ -515,6 +523,28 @@ public final class Outbox {
         window.copies().forEach(action);
         waiting.redirect(selected, action);
         account();
+    }
+
+    /** Returns whether the outbox was restored with copies that need {@link #presumeCauses}. */
+    public boolean lacksCauses() {
+        return lacksCauses;
+    }
+
+    /**
+     * Gives {@link PresumedCauses} to the copies that need them. The client must be offline.
+     *
+     * @param subscriptions those with which the session was stored
+     */
+    public void presumeCauses(List<Subscription> subscriptions) {
+        Map<Recipient, Recipient> completed = new HashMap<>();
+        redirect(CopyPage::lacksCauses, copy -> {
+            if (PresumedCauses.areNeeded(copy.recipient)) {
+                copy.recipient =
+                        completed.computeIfAbsent(copy.recipient, each -> PresumedCauses.addTo(each, subscriptions));
+            }
+        });
+        lacksCauses = false;
+        markChanged();
     }
 
     /** Returns the copies of QoS 1 and 2 in order, and leaves them in the outbox. */

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.outbox;
 
 import io.hereabouts.bridge.delivery.DeliveryLog;
 import io.hereabouts.bridge.delivery.LogPosition;
+import io.hereabouts.bridge.delivery.PresumedCauses;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,11 +202,11 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             }
             middle.add(CopyPage.of(client, page));
         }
-        outbox.waiting.restore(
-                front.subList(inFlight, front.size()),
-                queue.getFirstPage(),
-                middle,
-                CopyPage.decode(client, queue.getBack()));
+        List<Copy> back = CopyPage.decode(client, queue.getBack());
+        outbox.waiting.restore(front.subList(inFlight, front.size()), queue.getFirstPage(), middle, back);
+        outbox.lacksCauses = middle.stream().anyMatch(CopyPage::lacksCauses)
+                || Stream.concat(front.stream(), back.stream())
+                        .anyMatch(copy -> PresumedCauses.areNeeded(copy.recipient));
         return outbox;
     }
 }

@@ -196,6 +196,9 @@ final class SessionLifecycle {
             deliveries.resume(outbox);
             deliveries.validate(outbox, peers, /* isRecovered= */ stored.id().equals(own.id));
             listeners.forEach(listener -> listener.restored(own.client));
+            if (outbox.lacksCauses() && table.of(own.client).needsAuthorization()) {
+                outbox.presumeCauses(subscriptions.table().ofClient(own.client));
+            }
             if (cursor.getDisconnectedAt() == null && !cursor.getReleased()) {
                 listeners.forEach(listener -> listener.recovered(own.client));
             }

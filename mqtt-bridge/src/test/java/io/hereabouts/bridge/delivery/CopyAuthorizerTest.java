@@ -125,6 +125,35 @@ class CopyAuthorizerTest {
         assertThat(form.events()).containsExactly(new CopyForm.NamedEvent(Event.EXIT, "north"));
     }
 
+    /** Returns a copy of {@link #NORTH} from an edge without a security file, as a secured edge stores it. */
+    private static Recipient restoredWith(Subscription... subscriptions) {
+        return StoredCopies.roundTrip(PresumedCauses.addTo(Recipients.of(NORTH, 1), List.of(subscriptions)));
+    }
+
+    @Test
+    void shouldNotLetALaterSubscriptionWithTheSameNameAuthorizeACopy() {
+        Subscription later = subscription("north", NameKind.NEIGHBORHOOD_ID, 2);
+        table.put(later);
+
+        for (Recipient copy : List.of(restoredWith(NORTH), restoredWith())) {
+            assertThat(sent(copy, of(later))).isEmpty();
+            assertThat(PresumedCauses.areNeeded(copy)).isFalse();
+        }
+        assertThat(sent(restoredWith(NORTH), of(NORTH))).isPresent();
+    }
+
+    @Test
+    void shouldPresumeOnlyTheSubscriptionsThatMatchTheTopicName() {
+        Constraint sameName = subscription("north", NameKind.NEIGHBORHOOD_ID, 2).constraint();
+        var other = new Subscription("c", TopicFilter.parse("other"), ShareName.NONE, sameName, NORTH.options());
+        Recipient copy = restoredWith(NORTH, other);
+
+        assertThat(sent(copy, of(NORTH))).isPresent();
+        assertThat(sent(copy, of(other), ConstraintFacts.PLAIN)).isEmpty();
+        table.put(Subscription.plain("c", NORTH.filter(), NORTH.options()));
+        assertThat(sent(copy, ConstraintFacts.PLAIN).orElseThrow().names()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"12, ''", "35, 0000"})
     void shouldAuthorizeACopyOfAnEarlierVersionByItsSubscription(String schema, String causes)
@@ -133,9 +162,7 @@ class CopyAuthorizerTest {
         byte[] page = HexFormat.of()
                 .parseHex("003b9aca" + schema + "0202640002" + "020a6e6f72746800" + "0000000000000000" + causes
                         + "02000000000000");
-        Recipient stored = StoredCopies.firstRecipient("c", page);
-        table.put(NORTH);
-        table.put(SOUTH);
+        Recipient stored = PresumedCauses.addTo(StoredCopies.firstRecipient("c", page), List.of(NORTH, SOUTH));
 
         assertThat(sent(stored, of(NORTH)).orElseThrow().names()).hasSize(1);
         assertThat(sent(stored, of(SOUTH))).isEmpty();
