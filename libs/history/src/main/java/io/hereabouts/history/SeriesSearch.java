@@ -85,6 +85,14 @@ final class SeriesSearch {
     /** The entities that have a timeline, and are items of a feed. */
     private final Set<String> feedEntities = new HashSet<>();
 
+    private record Item(String entity, String topic) {}
+
+    /** The items whose removals are in the timelines. */
+    private final Set<Item> knownItems = new HashSet<>();
+
+    /** The times in which a removal can affect a level. */
+    private TimeRange removalRange = TimeRange.ALL;
+
     private TreeMultimap<String, Long> removals = TreeMultimap.create();
     private int points;
 
@@ -141,6 +149,7 @@ final class SeriesSearch {
         timelines.clear();
         sharedTopics.clear();
         feedEntities.clear();
+        knownItems.clear();
         points = 0;
         try {
             readTimelines(members, maxAge);
@@ -172,14 +181,18 @@ final class SeriesSearch {
         return feedEntities.contains(entity) ? removals.get(entity) : Collections.emptyNavigableSet();
     }
 
+    /** The entity must have a timeline. */
+    private boolean hasRemovalSince(String entity, long time) {
+        return removalsOf(entity).ceiling(time) != null
+                || requireNonNull(timelines.get(entity)).hasItemRemovalSince(time);
+    }
+
     private void readTimelines(List<EntityId> members, Duration maxAge) throws SQLException {
         if (kind == SeriesKind.LEVEL) {
             // An item can arrive, and be removed, shortly before its own time.
             Instant from = messages.range().from().minus(maxAge).minusMillis(MessageTime.MAX_AHEAD);
-            removals = Removals.during(
-                    sql,
-                    Lists.transform(members, EntityId::value),
-                    new TimeRange(from, messages.range().to()));
+            removalRange = new TimeRange(from, messages.range().to());
+            removals = Removals.during(sql, Lists.transform(members, EntityId::value), removalRange);
             points += removals.size();
         }
         addPoints(messages.range(), members, segments, reader, /* isOptional= */ false);
@@ -260,8 +273,8 @@ final class SeriesSearch {
         int needed = kind == SeriesKind.LEVEL ? 1 : isBefore ? MIN_READINGS_BEFORE : after;
         while (near < Math.min(end, maxAge)) {
             long readSince = messages.range().from().toEpochMilli() - near;
-            lacking.removeIf(entity -> found.count(entity.value()) >= needed
-                    && removalsOf(entity.value()).ceiling(readSince) == null);
+            lacking.removeIf(
+                    entity -> found.count(entity.value()) >= needed && !hasRemovalSince(entity.value(), readSince));
             if (lacking.isEmpty()) {
                 return;
             }
@@ -329,7 +342,7 @@ final class SeriesSearch {
             }
             String entity = row.getString(5);
             read.put(entity, point);
-            if (row.getBoolean(MessageSelection.IS_ITEM)) {
+            if (point.isItem()) {
                 feedEntities.add(entity);
             }
             return true;
@@ -341,7 +354,30 @@ final class SeriesSearch {
                 replacing.add(entity);
             }
         });
+        if (kind == SeriesKind.LEVEL) {
+            addItemRemovals(read);
+        }
         return replacing;
+    }
+
+    /** Tells the timelines when the items among these points have left a feed, while their entities remained. */
+    private void addItemRemovals(Multimap<String, Point> read) throws SQLException {
+        Map<String, Item> byKey = new HashMap<>();
+        read.forEach((entity, point) -> {
+            String topic = point.topic();
+            if (point.isItem() && topic != null && knownItems.add(new Item(entity, topic))) {
+                byKey.put(Removals.keyOfItem(entity, topic), new Item(entity, topic));
+            }
+        });
+        if (byKey.isEmpty()) {
+            return;
+        }
+        TreeMultimap<String, Long> times = Removals.during(sql, List.copyOf(byKey.keySet()), removalRange);
+        points += times.size();
+        times.forEach((key, time) -> {
+            Item item = requireNonNull(byKey.get(key));
+            requireNonNull(timelines.get(item.entity)).addItemRemoval(item.topic, time);
+        });
     }
 
     private String orSamples() {
@@ -422,6 +458,7 @@ final class SeriesSearch {
                 sql.time(row, 11).toEpochMilli(),
                 row.getLong(9),
                 row.getBoolean(10),
+                row.getBoolean(MessageSelection.IS_ITEM),
                 value,
                 shared,
                 row.getDouble(2),

@@ -1,12 +1,16 @@
 package io.hereabouts.history;
 
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,7 @@ final class Timeline {
      *
      * @param arrived when Kafka stored the message
      * @param offset orders the points that have the same time
+     * @param isItem whether the message is the item of a feed
      * @param value NaN if the message ends the value
      * @param topic a point without a value ends only a value from this topic name; null ends any value
      * @param lon with {@code lat}, the location of the message; only a distance reads it
@@ -30,6 +35,7 @@ final class Timeline {
             long arrived,
             long offset,
             boolean replayed,
+            boolean isItem,
             double value,
             @Nullable String topic,
             double lon,
@@ -49,16 +55,36 @@ final class Timeline {
         }
     }
 
-    /** The time from which a point decides a level. */
-    private record Start(long time, Point point) {}
+    /**
+     * The time from which a point decides a level.
+     *
+     * @param isItemRemoval whether the point ends only the value of the item that has its topic name
+     */
+    private record Start(long time, Point point, boolean isItemRemoval) {
+
+        boolean replaces(Point held) {
+            return point.replaces(held) && (held.isItem || !isItemRemoval);
+        }
+    }
 
     private static final Comparator<Point> ORDER =
             Comparator.comparingLong(Point::time).thenComparingLong(Point::offset);
 
     private final List<Point> points = new ArrayList<>();
 
+    /** The times at which a feed has removed an item while the entity remained, by the item's topic name. */
+    private final Map<String, NavigableSet<Long>> itemRemovals = new HashMap<>(0);
+
     void add(Point point) {
         points.add(point);
+    }
+
+    void addItemRemoval(String topic, long time) {
+        itemRemovals.computeIfAbsent(topic, _ -> new TreeSet<>()).add(time);
+    }
+
+    boolean hasItemRemovalSince(long time) {
+        return itemRemovals.values().stream().anyMatch(times -> times.last() >= time);
     }
 
     /**
@@ -70,13 +96,21 @@ final class Timeline {
         List<Start> starts = starts(removals);
         Point live = null;
         Point replayed = null;
+        SequencedMap<@Nullable String, Point> liveByTopic = new LinkedHashMap<>();
         for (int i = 0; i < starts.size(); i++) {
             Point point = starts.get(i).point;
-            if (replayed != null && point.replaces(replayed)) {
+            if (replayed != null && starts.get(i).replaces(replayed)) {
                 replayed = null;
             }
-            if (live != null && !point.replayed && point.replaces(live)) {
+            if (live != null && !point.replayed && starts.get(i).replaces(live)) {
                 live = null;
+            }
+            if (!itemRemovals.isEmpty() && !point.replayed) {
+                apply(starts.get(i), liveByTopic);
+            }
+            if (live == null && starts.get(i).isItemRemoval && !liveByTopic.isEmpty()) {
+                // As in the latest state, the value that the item has hidden counts again.
+                live = liveByTopic.sequencedValues().getLast();
             }
             if (point.hasValue() && point.replayed) {
                 replayed = point;
@@ -95,28 +129,50 @@ final class Timeline {
         }
     }
 
+    /** Keeps the last value of each topic name, the newest last. */
+    private static void apply(Start start, SequencedMap<@Nullable String, Point> byTopic) {
+        Point point = start.point;
+        Point before = byTopic.get(point.topic);
+        if (point.hasValue()) {
+            byTopic.putLast(point.topic, point);
+        } else if (point.topic == null) {
+            byTopic.clear();
+        } else if (before != null && start.replaces(before)) {
+            byTopic.remove(point.topic);
+        }
+    }
+
     /**
      * Returns the changes of a level in their order. A point counts from its own time until the next removal. If the
      * point has arrived after that removal, it counts again from its arrival, as it did in the latest state.
      */
     private List<Start> starts(NavigableSet<Long> removals) {
         List<Start> starts = new ArrayList<>(points.size());
+        Map<@Nullable String, NavigableSet<Long>> ofItems = new HashMap<>();
+        itemRemovals.forEach((topic, times) -> {
+            times.forEach(time -> starts.add(removal(time, topic)));
+            ofItems.put(topic, new TreeSet<>(Sets.union(times, removals)));
+        });
         for (Point point : points) {
-            Long removal = point.replayed ? null : removals.ceiling(Math.min(point.time, point.arrived));
+            NavigableSet<Long> ends = point.isItem ? ofItems.getOrDefault(point.topic, removals) : removals;
+            Long removal = point.replayed ? null : ends.ceiling(Math.min(point.time, point.arrived));
             if (removal == null || point.time < removal) {
-                starts.add(new Start(point.time, point));
+                starts.add(new Start(point.time, point, /* isItemRemoval= */ false));
             }
-            if (removal != null && !removals.contains(point.arrived) && removal < point.arrived) {
-                starts.add(new Start(point.arrived, point));
+            if (removal != null && !ends.contains(point.arrived) && removal < point.arrived) {
+                starts.add(new Start(point.arrived, point, /* isItemRemoval= */ false));
             }
         }
-        for (long time : removals) {
-            Point end =
-                    new Point(time, time, Long.MAX_VALUE, /* replayed= */ false, Double.NaN, /* topic= */ null, 0, 0);
-            starts.add(new Start(time, end));
-        }
+        removals.forEach(time -> starts.add(removal(time, /* topic= */ null)));
         starts.sort(Comparator.comparingLong(Start::time).thenComparing(Start::point, ORDER));
-        return removals.isEmpty() ? starts : withoutOutdated(starts, removals);
+        return removals.isEmpty() && itemRemovals.isEmpty() ? starts : withoutOutdated(starts, removals);
+    }
+
+    /** @param topic the topic name of the removed item; null if the entity was removed */
+    private static Start removal(long time, @Nullable String topic) {
+        Point end = new Point(
+                time, time, Long.MAX_VALUE, /* replayed= */ false, /* isItem= */ false, Double.NaN, topic, 0, 0);
+        return new Start(time, end, /* isItemRemoval= */ topic != null);
     }
 
     /** Leaves out each point that starts after a newer point has replaced it, unless a removal is between them. */
@@ -124,14 +180,19 @@ final class Timeline {
         List<Start> current = new ArrayList<>(starts.size());
         // The newest own times, by the topic name whose values they replace; null stands for all topic names.
         Map<@Nullable String, Long> newest = new HashMap<>();
+        Point held = null;
         for (Start start : starts) {
             Point point = start.point;
-            if (removals.contains(start.time)) {
+            if (removals.contains(start.time) || (start.isItemRemoval && held != null && start.replaces(held))) {
                 newest.clear();
+                held = point.hasValue() ? point : null;
+                current.add(start);
+            } else if (start.isItemRemoval) {
                 current.add(start);
             } else if (point.time >= newest.getOrDefault(null, point.time)
                     && point.time >= newest.getOrDefault(point.topic, point.time)) {
                 newest.put(point.replacesAny() ? null : point.topic, point.time);
+                held = point.replacesAny() ? point : held;
                 current.add(start);
             }
         }

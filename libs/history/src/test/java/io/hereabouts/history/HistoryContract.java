@@ -1209,6 +1209,33 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldEndOnlyTheLevelOfTheItemIfItsEntityRemains() throws Exception {
+        Instant older = NOON.minus(Duration.ofHours(5));
+        String topic = item(CHANGE, NOON, "4").getTopic();
+        new Partition()
+                .add(NOON, GARAGE, item(CHANGE, NOON, "4"))
+                .add(minute(2), GARAGE, item(CHANGE, older, "3"))
+                .add(minute(4), GARAGE, item(CHANGE, minute(4), "5"))
+                .add(minute(5), GARAGE, fix(topic, minute(5), 0, "6"))
+                .recordWith(FLEET);
+        var key = new EntityPattern(Removals.keyOfItem(GARAGE, topic), /* prefix= */ false);
+        database.write(sql -> Removals.insert(
+                sql,
+                Stream.of(1, 3, 6)
+                        .map(at -> new Change.Removal(key, minute(at)))
+                        .toList()));
+
+        List<List<Double>> levels =
+                List.of(List.of(4.0), List.of(), List.of(3.0), List.of(), List.of(5.0), List.of(6.0), List.of(6.0));
+        for (int i = 0; i < levels.size(); i++) {
+            assertThat(levelOfAll(minute(i), minute(i + 1), null))
+                    .as("minute " + i)
+                    .extracting("mean")
+                    .containsExactlyElementsOf(levels.get(i));
+        }
+    }
+
+    @Test
     void shouldEndTheLevelOfAnItemThatIsForgottenByItsPrefixBeforeItsOwnTime() throws Exception {
         Partition log = new Partition()
                 .add(NOON, GARAGE, item(CHANGE, NOON, "4"))

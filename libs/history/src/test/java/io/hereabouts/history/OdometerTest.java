@@ -90,7 +90,7 @@ class OdometerTest {
     private void add(double seconds, double east, double north) {
         long time = Math.round(seconds * 1_000);
         double lon = Math.IEEEremainder(180 + Math.toDegrees(east / 6_378_137), 360);
-        fixes.add(new Point(time, time, fixes.size(), false, 1, null, lon, north / 110_574));
+        fixes.add(new Point(time, time, fixes.size(), false, false, 1, null, lon, north / 110_574));
     }
 
     private double metres() {

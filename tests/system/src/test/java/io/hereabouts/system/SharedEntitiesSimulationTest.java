@@ -9,7 +9,13 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.StateWithoutKafka;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.history.Measure;
+import io.hereabouts.history.MessageSelection;
 import io.hereabouts.history.RecorderWithoutKafka;
+import io.hereabouts.history.Series;
+import io.hereabouts.history.SeriesKind;
+import io.hereabouts.history.Steps;
+import io.hereabouts.history.TimeRange;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
@@ -19,6 +25,7 @@ import io.hereabouts.tracker.TrackerDriver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +118,49 @@ class SharedEntitiesSimulationTest {
 
         assertThat(state()).containsExactly("8.5 {fuel=50} []");
         assertThat(events).containsExactly("enter depots", "enter listed", "exit listed removed");
+    }
+
+    @Test
+    void shouldEndTheLevelOfAValueThatTheFeedHasRemoved() throws Exception {
+        Instant start = Instant.ofEpochMilli(tracker.now());
+        send("fleet/7", "{'fuel': 50}");
+        poll(feed, LISTED);
+
+        omit(feed);
+        pass(200);
+
+        assertThat(state()).containsExactly("8.5 {fuel=50} []");
+        assertThat(secondsOfLevel("delay", start)).isEqualTo(20);
+        assertThat(secondsOfLevel("fuel", start)).isGreaterThanOrEqualTo(240);
+    }
+
+    @Test
+    void shouldResumeTheLevelThatTheBusHadGivenBeforeTheFeed() throws Exception {
+        send("fleet/7", "{'delay': 5}");
+        poll(feed, LISTED);
+        omit(feed);
+        Instant start = Instant.ofEpochMilli(tracker.now());
+        pass(100);
+
+        assertThat(state()).containsExactly("8.5 {delay=5} []");
+        assertThat(levels("delay", start)).extracting("mean").containsOnly(5.0);
+    }
+
+    private double secondsOfLevel(String field, Instant start) throws Exception {
+        return levels(field, start).stream()
+                .mapToDouble(step -> ((Series.LevelStep) step).seconds())
+                .sum();
+    }
+
+    private List<Series.Step> levels(String field, Instant start) throws Exception {
+        Instant now = Instant.ofEpochMilli(tracker.now());
+        Series series = new HistoryQueries(database)
+                .series(
+                        new MessageSelection(new TimeRange(start, now), null, null, null),
+                        new Measure(field, SeriesKind.LEVEL, null, null, null),
+                        new Steps(Duration.ofHours(1), ZoneOffset.UTC),
+                        now);
+        return series.steps();
     }
 
     @Test
