@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -315,21 +316,20 @@ final class Language {
 
     /**
      * Returns the first object of a list whose member {@code key} is this string, number or Boolean, or is one of the
-     * strings in this list; or else null.
+     * strings in this list; or else null. A number also equals a text that quotes it.
      */
     private static Object lookup(List<?> list, String key, Object value) {
-        Object wanted = value instanceof Number number ? (Object) number.doubleValue() : value;
-        boolean isScalar = wanted instanceof String || wanted instanceof Double || wanted instanceof Boolean;
+        boolean isScalar = value instanceof String || value instanceof Number || value instanceof Boolean;
+        Predicate<Object> isWanted = QuotedNumbers.equalTo(value);
         Set<String> names = new TreeSet<>();
         if (value instanceof List<?> several) {
             several.stream().filter(String.class::isInstance).forEach(name -> names.add((String) name));
         }
         for (Object element : isScalar || !names.isEmpty() ? list : List.of()) {
-            if (element instanceof Map<?, ?> object
-                    && (isScalar
-                            ? wanted.equals(object.get(key))
-                            : object.get(key) instanceof String name && names.contains(name))) {
-                return object;
+            Object member = element instanceof Map<?, ?> object ? object.get(key) : null;
+            if (member != null
+                    && (isScalar ? isWanted.test(member) : member instanceof String name && names.contains(name))) {
+                return element;
             }
         }
         return NullValue.NULL_VALUE;

@@ -13,7 +13,9 @@ import dev.cel.runtime.CelFunctionBinding;
 import io.hereabouts.model.text.Decimals;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Rewrites an expression, so that a text such as {@code "72"} counts as a number wherever the expression needs one.
@@ -28,6 +30,7 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
     private static final String NUMBER = "@number";
     private static final String FRACTION = "@fraction";
     private static final String EQUAL = "@equal";
+    private static final String IS_IN = "@isIn";
     private static final String ADD_OR_JOIN = "@addOrJoin";
     private static final String ADD = "@add";
 
@@ -36,6 +39,7 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             CelFunctionBinding.from(NUMBER, Object.class, QuotedNumbers::toNumber),
             CelFunctionBinding.from(FRACTION, Object.class, QuotedNumbers::toFraction),
             CelFunctionBinding.from(EQUAL, Object.class, Object.class, QuotedNumbers::areEqual),
+            CelFunctionBinding.from(IS_IN, Object.class, Object.class, QuotedNumbers::isIn),
             CelFunctionBinding.from(ADD_OR_JOIN, Object.class, Object.class, QuotedNumbers::addOrJoin),
             CelFunctionBinding.from(ADD, Object.class, Object.class, QuotedNumbers::add));
 
@@ -60,6 +64,25 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
         return left instanceof Double || right instanceof Double
                 ? toNumber(left).equals(toNumber(right))
                 : left.equals(right);
+    }
+
+    /** Returns a test like {@link #areEqual}, which converts the wanted value only once. That may be an integer. */
+    static Predicate<Object> equalTo(Object wanted) {
+        if (wanted instanceof Number number) {
+            Double exact = number.doubleValue() + 0.0;
+            return other -> exact.equals(toNumber(other));
+        }
+        Object asNumber = toNumber(wanted);
+        return other -> other.equals(other instanceof Double ? asNumber : wanted);
+    }
+
+    /** CEL's {@code in} for the values of variables. */
+    private static boolean isIn(Object wanted, Object container) throws CelEvaluationException {
+        return switch (container) {
+            case List<?> list -> list.stream().anyMatch(equalTo(wanted));
+            case Map<?, ?> map -> wanted instanceof String key && map.containsKey(key);
+            default -> throw new CelEvaluationException("in expects a list or an object on its right");
+        };
     }
 
     /** Joins two texts even if they are numbers, as a date and a time can be. Otherwise like {@link #add}. */
@@ -99,15 +122,7 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             case "_<_", "_<=_", "_>_", "_>=_" -> rewriteOrdering(node);
             case "_==_", "_!=_" -> rewriteEquality(node);
             case "_+_" -> rewriteSum(call);
-            case "@in" -> {
-                CelMutableExpr list = operands.get(1);
-                List<CelMutableExpr> elements =
-                        list.getKind() == Kind.LIST ? list.list().elements() : List.of();
-                if (elements.stream().anyMatch(this::isNumber)
-                        && elements.stream().allMatch(each -> isNumber(each) || kindOf(each) == CelKind.NULL_TYPE)) {
-                    call.setArg(0, asNumber(operands.get(0)));
-                }
-            }
+            case "@in" -> rewriteIn(node);
             case "int", "uint" ->
                 operands.replaceAll(each -> kindOf(each) == CelKind.DYN ? callOf(FRACTION, each) : each);
             default -> {}
@@ -136,6 +151,26 @@ record QuotedNumbers(CelAbstractSyntaxTree checked) {
             node.setId(Language.UNCHECKED);
         } else {
             convertBesideNumber(call);
+        }
+    }
+
+    private void rewriteIn(CelMutableExpr node) {
+        CelMutableCall call = node.call();
+        CelMutableExpr wanted = call.args().get(0);
+        CelMutableExpr container = call.args().get(1);
+        List<CelMutableExpr> elements =
+                container.getKind() == Kind.LIST ? container.list().elements() : List.of();
+        if (elements.stream().anyMatch(this::isNumber)
+                && elements.stream().allMatch(each -> isNumber(each) || kindOf(each) == CelKind.NULL_TYPE)) {
+            call.setArg(0, asNumber(wanted));
+        } else if ((isNumber(wanted)
+                        || isSelection(wanted)
+                        || functionOf(wanted).equals(ADD_OR_JOIN))
+                && areValuesOfUnknownType(elements.isEmpty() ? List.of(container) : elements)) {
+            preferAdding(wanted);
+            elements.forEach(QuotedNumbers::preferAdding);
+            call.setFunction(IS_IN);
+            node.setId(Language.UNCHECKED);
         }
     }
 

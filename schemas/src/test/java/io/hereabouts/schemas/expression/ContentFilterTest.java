@@ -137,6 +137,13 @@ class ContentFilterTest {
         payload.speed + payload.id == '72007' && payload.id + 'x' == '007x'; TRUE
         payload.limit < '72' && string(payload.limit) < string(payload.speed) && payload.word > payload.hex; TRUE
         payload.list == payload.list && payload.word != 5 && payload.word != payload.n; TRUE
+        -15 in payload.list && 7 in [payload.speed, payload.id] && payload.n in [payload.id]; TRUE
+        payload.n - 22 in payload.list && payload.list[0] in payload.list && payload.id in [payload.n]; TRUE
+        15 in payload.list || '-15' in payload.list || payload.id in [payload.seven] || payload.id in payload; FALSE
+        lookup([payload], 'id', 7) != null && lookup([payload], 'n', payload.id) != null; TRUE
+        lookup([payload], 'id', payload.seven) != null || lookup([payload], 'id', 8) != null; FALSE
+        payload.id + payload.seven in [payload.n + payload.n] && !(user_properties.limit in payload); TRUE
+        7 in payload.n; FAILED
         payload.word > 5; FAILED
         payload.hex > 5; FAILED
         payload.huge > 5; FAILED
