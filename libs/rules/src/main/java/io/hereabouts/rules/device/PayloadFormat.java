@@ -10,7 +10,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.NumericNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORConstants;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
@@ -66,13 +70,28 @@ interface PayloadFormat {
                 PayloadFormat strict = ofJackson("JSON", JsonMappers.untrusted(limits), maxTokens);
                 yield payload -> strict.decode(acceptsNan ? NonFiniteNumbers.asNulls(payload) : payload);
             }
-            case "cbor" -> ofJackson("CBOR", untrustedCbor(limits), maxTokens);
+            case "cbor" -> {
+                PayloadFormat exact = ofJackson("CBOR", untrustedCbor(limits), maxTokens);
+                yield payload -> withNullForNan(exact.decode(payload));
+            }
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
             case "senml" -> new SenmlFormat(named("json", maxTokens, acceptsNan), named("cbor", maxTokens));
             default ->
                 throw new IllegalArgumentException("expected json, cbor, gtfs-realtime, senml or"
                         + " {protobuf: {descriptor: <base64>, message: <name>}}");
         };
+    }
+
+    /** Replaces each NaN and each infinity, which a failed sensor gives, with null. Changes the argument. */
+    static JsonNode withNullForNan(JsonNode decoded) {
+        if (decoded instanceof ObjectNode object) {
+            object.properties().forEach(member -> member.setValue(withNullForNan(member.getValue())));
+        } else if (decoded instanceof ArrayNode array) {
+            for (int i = 0; i < array.size(); i++) {
+                array.set(i, withNullForNan(array.get(i)));
+            }
+        }
+        return decoded instanceof NumericNode number && number.isNaN() ? NullNode.getInstance() : decoded;
     }
 
     /** The counterpart of {@link JsonMappers#untrusted} for CBOR. */

@@ -119,7 +119,7 @@ final class ProtobufFormat implements PayloadFormat {
             if (message.getAllFields().isEmpty() && !message.isInitialized()) {
                 throw new IOException("it has none of the fields of that type");
             }
-            return object(message);
+            return PayloadFormat.withNullForNan(object(message));
         } catch (IOException e) {
             throw new MissingValueException("the payload is not a " + type.getFullName() + ": " + e.getMessage());
         }

@@ -102,12 +102,12 @@ record SenmlFormat(PayloadFormat json, PayloadFormat cbor) implements PayloadFor
         Key key = new Key(sensor, plus(base, "bt", record, "t").asDouble());
         for (String label : VALUE_LABELS) {
             if (record.has(label)) {
-                JsonNode value = label.equals("v") ? plus(base, "bv", record, "v") : record.get(label);
+                JsonNode value = label.equals("v") ? measured(base, "bv", record, "v") : record.get(label);
                 put(key, field, unit, value, byKey, readings);
             }
         }
         if (record.has("s")) {
-            put(key, field + "_sum", "", plus(base, "bs", record, "s"), byKey, readings);
+            put(key, field + "_sum", "", measured(base, "bs", record, "s"), byKey, readings);
         }
     }
 
@@ -134,6 +134,12 @@ record SenmlFormat(PayloadFormat json, PayloadFormat cbor) implements PayloadFor
         if (!unit.isEmpty()) {
             reading.withObjectProperty(ABOUT).withObjectProperty("units").put(field, unit);
         }
+    }
+
+    /** The null of a failed sensor stays, so that the other values of the pack are kept. */
+    private static JsonNode measured(ObjectNode base, String baseLabel, ObjectNode record, String label)
+            throws MissingValueException {
+        return record.path(label).isNull() ? record.path(label) : plus(base, baseLabel, record, label);
     }
 
     /** Adds in decimal, so that 0.1 and 0.2 give 0.3. Without a base, a value stays exact. */
