@@ -48,7 +48,7 @@ public final class DiscardedData {
      * Recorded messages belong to a topic filter, and keep its last {@code keep} after its rule was removed. A filter
      * is therefore compared with the newest version that has it, whatever the name of the rule is.
      */
-    static List<DocumentProblem> ofHistory(List<String> stored, String text) {
+    private static List<DocumentProblem> ofHistory(List<String> stored, String text) {
         List<DocumentProblem> losses = new ArrayList<>();
         Map<String, HistoryRule> undecided = longestByFilter(text);
         for (int i = 0; i < stored.size() && !undecided.isEmpty(); i++) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesText;
+import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StackSettings;
@@ -14,7 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -48,7 +51,7 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
     /**
      * Stores the file in Kafka, now and after each valid change. A change that Kafka does not accept counts as refused,
      * so that it is tried again at the next check. The file is also refused if it would remove rules that a user has
-     * stored, or delete recorded messages, because nobody can be asked.
+     * stored, or discard recorded messages or the backlog of a webhook, because nobody can be asked.
      */
     public WatchedFile<RuleSet> copyTo(KafkaConnection kafka, TopicCatalogue topics, Consumer<String> counter) {
         WatchedFile.Format<RuleSet> storing = content -> {
@@ -56,11 +59,14 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
             try (RulesStore store = new RulesStore(kafka, topics)) {
                 String text = new String(content, UTF_8);
                 requireRulesOfUsers(store.newest(), text);
-                requireRecordedMessages(store.versions(), text);
+                requireData(store, text, kafka, topics);
                 store.set(text, SETTING);
             } catch (KafkaException e) {
                 throw new InvalidDocumentException(
                         "cannot be stored in Kafka topic " + topics.rules() + ": " + e.getMessage());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InvalidDocumentException("was not stored, because the process is stopping");
             }
             return rules;
         };
@@ -79,14 +85,33 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
         }
     }
 
-    private static void requireRecordedMessages(List<RulesVersion> versions, String text)
-            throws InvalidDocumentException {
-        var losses = DiscardedData.ofHistory(
-                versions.stream().map(RulesVersion::text).toList(), text);
+    private static void requireData(RulesStore store, String text, KafkaConnection kafka, TopicCatalogue topics)
+            throws InvalidDocumentException, InterruptedException {
+        var losses = DiscardedData.of(
+                store.versions().stream().map(RulesVersion::text).toList(),
+                text,
+                () -> withBacklog(store.newest(), kafka, topics));
         if (!losses.isEmpty()) {
-            throw new InvalidDocumentException(
-                    InvalidDocumentException.describe(losses) + "; to confirm that, start once" + " without " + SETTING
-                            + ", and run 'hereabouts rules apply --replace --yes FILE'");
+            boolean hasBacklog = losses.stream().anyMatch(loss -> loss.path().startsWith("webhooks."));
+            throw new InvalidDocumentException(InvalidDocumentException.describe(losses)
+                    + (hasBacklog ? "; keep the webhook until its backlog is sent" : "")
+                    + "; to confirm the loss, start once without " + SETTING
+                    + ", and run 'hereabouts rules apply --replace --yes FILE'");
+        }
+    }
+
+    /**
+     * Returns the webhooks that had a backlog at their last commit, which is a second old while the tracker runs. At the
+     * start no tracker runs yet, so refusing an unknown backlog, as the console does, would refuse every removal.
+     */
+    private static List<WebhookStatus> withBacklog(RulesVersion version, KafkaConnection kafka, TopicCatalogue topics)
+            throws InterruptedException {
+        try (Admin admin = Admin.create(kafka.base("hereabouts-rules-file"))) {
+            return WebhookStatus.read(admin, topics, version.webhooks()).stream()
+                    .filter(webhook -> webhook.backlog() > 0)
+                    .toList();
+        } catch (ExecutionException e) {
+            throw new KafkaException("cannot read the backlogs of the webhooks: " + e.getMessage(), e);
         }
     }
 
