@@ -314,8 +314,9 @@ components:
         location: {$ref: '#/components/schemas/Position'}
         payload:
           description: >-
-            The payload of the message that has raised or cleared the alarm, as JSON or else as a string. With
-            `test: state`, the entity's merged values. Absent if that payload is binary or too large.
+            The payload of the message that has raised or cleared the alarm, as JSON or else as a string. It lacks the
+            fields that the condition has taken from the entity's latest values. With `test: state`, it has the entity's
+            merged values. Absent if that payload is binary or too large.
         collection: {type: string, description: 'The name of the collection, if the alarm has one.'}
         geofence: {type: string, description: 'The entity id of the geofence, if the alarm has a collection.'}
         properties: {$ref: '#/components/schemas/GeofenceProperties'}
@@ -354,8 +355,9 @@ components:
           enum: [resolved, incomplete, outdated]
           description: >-
             `resolved` means that the neighborhood is up to date. `incomplete` means that references are left out,
-            because they were deleted or have lost their geometry. `outdated` means that a change of the world model
-            could not be applied. The old entities then stay in effect while Hereabouts tries again.
+            because they were deleted or have lost their geometry. The neighborhood can then be empty, because a stage
+            with `match` set to `all` or `none` needs all its references. `outdated` means that a change of the world
+            model could not be applied. The old entities then stay in effect while Hereabouts tries again.
         entities: {type: integer, minimum: 0, description: The number of entities in the neighborhood.}
         worldVersion:
           type: integer
