@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.connection;
 
+import com.google.common.base.Suppliers;
 import com.google.common.base.Utf8;
 import io.hereabouts.bridge.devices.RuleProblems;
 import io.hereabouts.bridge.packet.ApplicationMessage;
@@ -11,6 +12,7 @@ import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.FastClocks;
 import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PositionSigns;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.mqtt.ConsoleClientIds;
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,10 +96,19 @@ final class DerivedPublications {
             derivation = rule.splits() ? fastClocks.correct(rule, derivation, isForbidden) : derivation;
         }
         List<Derived> all = derivation.publications();
+        Supplier<Boolean> isInOriginal =
+                Suppliers.memoize(() -> rule.selectsFields() && PositionSigns.areIn(message.payload()));
         for (Derived one : all) {
             // An empty publication only clears a retained message.
             if (one.payload().hasRemaining()) {
-                problems.noteValues(rule, message.topic(), client.id(), one.index(), one.metadata(), value -> false);
+                problems.noteValues(
+                        rule,
+                        message.topic(),
+                        client.id(),
+                        one.index(),
+                        one.metadata(),
+                        () -> isInOriginal.get() || PositionSigns.areIn(one.payload()),
+                        value -> false);
             }
         }
         boolean hasReasonCode = message.qos() > 0 && !client.protocol().isMqtt3();

@@ -25,6 +25,7 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PositionSigns;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.avro.Publication;
@@ -181,6 +182,7 @@ final class PublicationReader {
                             client.id(),
                             /* index= */ null,
                             rule.metadata(),
+                            () -> PositionSigns.areIn(message.payload()),
                             value -> isSent(message, value));
         }
     }

@@ -2,6 +2,7 @@ package io.hereabouts.bridge.devices;
 
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PositionSigns;
 import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,8 @@ public final class RuleProblems {
      * method usually writes nothing.
      *
      * @param index the position of the item, from 0; null for a whole message
+     * @param mayHavePosition tells whether the payload has {@linkplain PositionSigns anything like coordinates}. A
+     *     message without any says nothing about the key {@code location}.
      * @param isSent tells whether the message has its own value in place of a key of the rule, such as {@code entity}
      */
     public void noteValues(
@@ -129,6 +133,7 @@ public final class RuleProblems {
             String client,
             @Nullable Integer index,
             Metadata read,
+            BooleanSupplier mayHavePosition,
             Predicate<String> isSent) {
         String pattern = rule.pattern();
         AtomicLongArray tolerance = tolerances.get(pattern);
@@ -144,7 +149,8 @@ public final class RuleProblems {
                 if (tolerance.get(i) != TOLERATED && tolerance.getAndSet(i, TOLERATED) < 0) {
                     problems.remove(new Key(pattern, value));
                 }
-            } else if (!isSent.test(value)) {
+            } else if (!isSent.test(value)
+                    && (!value.equals("location") || read.hasInvalidPosition() || mayHavePosition.getAsBoolean())) {
                 boolean isRejection =
                         value.equals("location") && read.hasRejectedPosition() && !read.hasInvalidPosition();
                 if (tolerance.getAndDecrement(i) <= (isRejection ? -TOLERATED_REJECTIONS : 0)) {

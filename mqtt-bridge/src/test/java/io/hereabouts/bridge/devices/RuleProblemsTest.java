@@ -18,6 +18,9 @@ class RuleProblemsTest {
 
     private static final String LOCATED = "{topic: gps, entity: van, location: {lon: /x, lat: /y}, time: /t}";
 
+    /** The only payload of these tests that has nothing like coordinates. */
+    private static final String STATUS = "{'battery': 80}";
+
     private Instant now = Instant.parse("2024-03-01T10:15:00Z");
     private final RuleProblems problems = new RuleProblems(() -> now);
 
@@ -80,6 +83,18 @@ class RuleProblemsTest {
     }
 
     @Test
+    void shouldNeitherBlameNorClearARuleForMessagesWithoutAPosition() throws Exception {
+        PublishRule rule = PublishRule.parse(LOCATED);
+
+        receive(rule, STATUS);
+        assertThat(problems.list()).isEmpty();
+
+        receive(rule, "{'lon': 1, 'lat': 2}");
+        receive(rule, STATUS);
+        assertThat(problems.list()).hasSize(1);
+    }
+
+    @Test
     void shouldReportARuleThatRejectsEveryPosition() throws Exception {
         PublishRule rule =
                 PublishRule.parse("{topic: gps, entity: van, time: /t, location: {lon: /x, lat: /y, time: /typo}}");
@@ -126,7 +141,7 @@ class RuleProblemsTest {
     private void receive(PublishRule rule, String payload) {
         var message = new DeviceMessage("gps", UTF_8.encode(payload.replace('\'', '"')), "c", "", now.toEpochMilli());
         PublishRule.Match match = Objects.requireNonNull(rule.match(message));
-        problems.noteValues(match, "gps", "c", null, match.metadata(), value -> false);
+        problems.noteValues(match, "gps", "c", null, match.metadata(), () -> !payload.equals(STATUS), value -> false);
     }
 
     @Test

@@ -19,6 +19,7 @@ public final class PublishRule {
     private final Mapping mapping;
     private final boolean locatesClient;
     private final boolean hasLocation;
+    private final boolean hasFields;
     private final String entityPrefix;
     private final String clocks;
 
@@ -35,6 +36,7 @@ public final class PublishRule {
         this.clocks = topic + "\0" + mapping.zones();
         this.locatesClient = written.flag("locates-client");
         this.hasLocation = written.has("location");
+        this.hasFields = written.has("fields");
         this.entityPrefix =
                 mapping.hasEntity() ? written.text("entity").orElseThrow().split("[{}]", -1)[0] : "";
         if (locatesClient && !written.has("entity") && !hasLocation) {
@@ -143,6 +145,11 @@ public final class PublishRule {
         /** Returns whether the rule has the key {@code location}. */
         public boolean readsLocation() {
             return hasLocation;
+        }
+
+        /** Returns whether the rule has the key {@code fields}, so that a derived payload is not the whole item. */
+        public boolean selectsFields() {
+            return hasFields;
         }
 
         /** Returns the text with which the ids of all entities of the rule begin, such as {@code lamp/}. */
