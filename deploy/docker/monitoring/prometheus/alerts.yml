@@ -38,7 +38,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} gets no usable answer from its feed"
-          description: The items of the feed are outdated. The source's log and /health/ready have the reason.
+          description: The feed fails or has frozen, so its items are outdated. The source's log has the reason.
 
       # increase() misses the messages that a new process dropped before its first scrape. The rule therefore uses the
       # counter's value during the first 5 minutes of a process.

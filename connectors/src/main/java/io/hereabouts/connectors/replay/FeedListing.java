@@ -7,6 +7,7 @@ import io.hereabouts.rules.device.Derivation;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Derivation.Problem;
 import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.FeedAnswers;
 import io.hereabouts.rules.device.MappingInput;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -14,12 +15,16 @@ import java.nio.ByteBuffer;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +36,18 @@ import org.jspecify.annotations.Nullable;
  *     items, as far as they are known, and those given to {@link #keeping}
  * @param firstProblem why the first item was refused; null if there is none
  * @param areaAsPoint see {@link Derivation#areaAsPoint}
+ * @param time the time of the whole feed, in milliseconds since 1970; empty if the feed has none, or the mapping does
+ *     not read it
  */
 public record FeedListing(
         Map<RetainedKey, FeedItem> items,
         int bad,
         Set<String> keptEntities,
         @Nullable String firstProblem,
-        @Nullable String areaAsPoint) {
+        @Nullable String areaAsPoint,
+        OptionalLong time) {
+
+    public static final FeedListing EMPTY = new FeedListing(Map.of(), 0, Set.of(), null, null, OptionalLong.empty());
 
     /** Thrown if an answer does not say which items exist. */
     public static final class UnusableException extends Exception {
@@ -135,7 +145,32 @@ public record FeedListing(
             throw new UnusableException(
                     "no item has a position or a field that the mapping reads", /* hasList= */ true);
         }
-        return new FeedListing(items, problems.size(), badEntities, first, derivation.areaAsPoint());
+        OptionalLong time = timeOf(items.values(), mapping, pages.getFirst(), now);
+        return new FeedListing(items, problems.size(), badEntities, first, derivation.areaAsPoint(), time);
+    }
+
+    private static OptionalLong timeOf(Collection<FeedItem> items, RowMapping mapping, byte[] page, long now) {
+        if (mapping.isGtfsRealtime() && items.stream().anyMatch(FeedItem::hasOwnTime)) {
+            // The vehicles have times of their own, so only the header shows whether the server still works.
+            long seconds = FeedAnswers.decode("gtfs-realtime", headerOf(page))
+                    .at("/header/timestamp")
+                    .asLong();
+            if (seconds > 0) {
+                return OptionalLong.of(TimeUnit.SECONDS.toMillis(seconds));
+            }
+        }
+        // A mapping that has read the arrival has found no time in the feed.
+        return items.stream()
+                .filter(item -> !item.hasOwnTime())
+                .flatMapToLong(item -> item.metadata().time().stream())
+                .filter(time -> time != now)
+                .max();
+    }
+
+    /** Returns the first field of an answer in GTFS Realtime if that is the header, or else the whole answer. */
+    private static byte[] headerOf(byte[] page) {
+        // In Protobuf, 0x0A is the tag of field 1, and one byte holds a length below 128.
+        return page.length > 2 && page[0] == 0x0A && page[1] > 0 ? Arrays.copyOf(page, 2 + page[1]) : page;
     }
 
     private static FeedItem preferred(FeedItem older, FeedItem newer) {
@@ -144,7 +179,7 @@ public record FeedListing(
 
     /** Returns a listing that leaves the unlisted items of further entities as they are, like those of bad items. */
     public FeedListing keeping(Set<String> entities) {
-        return new FeedListing(items, bad, Sets.union(keptEntities, entities), firstProblem, areaAsPoint);
+        return new FeedListing(items, bad, Sets.union(keptEntities, entities), firstProblem, areaAsPoint, time);
     }
 
     /** Counts the items that have neither a location nor a geofence. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param shared the keys that a publish rule has too
  * @param zone the value of {@code time-zone}; null if the mapping has none
  * @param isJson whether {@code format} is JSON
+ * @param isGtfsRealtime whether {@code format} is GTFS Realtime
  * @param keepsPayload whether the mapping has neither {@code each} nor {@code fields}
  */
 public record RowMapping(
@@ -30,6 +31,7 @@ public record RowMapping(
         boolean retain,
         @Nullable ZoneId zone,
         boolean isJson,
+        boolean isGtfsRealtime,
         boolean keepsPayload) {
 
     /** JSON may be indented with tabs, which YAML does not allow. */
@@ -121,6 +123,7 @@ public record RowMapping(
                 root.flag("retain"),
                 root.parsed("time-zone", TimeFormat::zone).orElse(null),
                 isJson(root),
+                root.is("format", "gtfs-realtime"),
                 !root.has("each") && !root.has("fields"));
         root.refuseUnknownKeys();
         return mapping;

@@ -555,6 +555,21 @@ class FeedSourceIT {
     }
 
     @Test
+    void shouldReportAFrozenServerWhoseVehiclesHaveTimesOfTheirOwn() throws Exception {
+        GtfsRealtime.FeedMessage.Builder frozen = GtfsRealtime.FeedMessage.parseFrom(vehiclePositions("a")).toBuilder();
+        frozen.getHeaderBuilder().setTimestamp(Instant.now().getEpochSecond() - 7_200);
+        server.serve(frozen.build().toByteArray());
+        ChildProcess source = source().awaitReady();
+        Http http = new Http(source.port("http"));
+
+        assertThat(http.metrics()).containsEntry("hereabouts_source_feed_up", 0.0);
+        eventually(() -> assertThat(source.output()).containsOnlyOnce("seems frozen"));
+
+        server.serve(vehiclePositions("a"));
+        eventually(() -> assertThat(http.metrics()).containsEntry("hereabouts_source_feed_up", 1.0));
+    }
+
+    @Test
     void shouldStopForAnotherSourceWithItsIdAndWarnOfOneWithItsItems() throws Exception {
         server.serve(scooters("a", 2));
         ChildProcess first = source().awaitReady();

@@ -84,6 +84,7 @@ final class FeedSource implements Connector {
     private volatile @Nullable Poll last;
     private volatile @Nullable String feedProblem = "waiting for the first answer";
     private volatile @Nullable String kafkaProblem = "publishing the first answer";
+    private volatile boolean isFrozen;
     private boolean isReported;
     private boolean isFailing;
     private boolean hasWarnedOfAreas;
@@ -115,12 +116,16 @@ final class FeedSource implements Connector {
             FeedEntityCheck entityCheck,
             MeterRegistry metrics) {
         FeedSource source = new FeedSource(config, writer, rules, entityCheck, metrics);
-        Gauge.builder("hereabouts.source.feed.up", () -> source.feedProblem == null ? 1 : 0)
-                .register(metrics);
+        Gauge.builder("hereabouts.source.feed.up", () -> source.isUp() ? 1 : 0).register(metrics);
         Gauge.builder("hereabouts.source.feed.listed", source::listed).register(metrics);
         rules.onChange(source.ruleChanges::release);
         source.thread.start();
         return source;
+    }
+
+    /** A freeze does not count while Kafka fails, because a feed that is down silences the alert on readiness. */
+    private boolean isUp() {
+        return feedProblem == null && (!isFrozen || kafkaProblem != null);
     }
 
     private void run() {
@@ -221,6 +226,7 @@ final class FeedSource implements Connector {
             published.increment(changes.updates().size());
             changed.increment(changes.items(FeedMark.CHANGE).size());
             removed.increment(changes.removed().size());
+            reportFreeze(poll.listing);
             if (!isReported) {
                 report(poll, changes);
             }
@@ -229,6 +235,20 @@ final class FeedSource implements Connector {
         } catch (SinkFailedException e) {
             kafkaProblem = e.getMessage();
             return KAFKA_RETRY.toMillis();
+        }
+    }
+
+    private void reportFreeze(FeedListing listing) {
+        boolean wasFrozen = isFrozen;
+        isFrozen = writer.published().feed().isFrozen();
+        if (isFrozen && !wasFrozen) {
+            LOG.warn(
+                    "The feed at {} seems frozen, because its time has stayed at {}. Its items age and become silent."
+                            + " If the feed only changes seldom, give a --mapping without 'time'",
+                    config.feed(),
+                    Timestamps.format(listing.time().orElseThrow()));
+        } else if (wasFrozen && !isFrozen) {
+            LOG.warn("The feed at {} is no longer frozen", config.feed());
         }
     }
 
@@ -242,7 +262,6 @@ final class FeedSource implements Connector {
         long expired = listing.items().values().stream()
                 .filter(item -> PublishedItems.hasEnded(item, poll.time))
                 .count();
-        boolean isStale = listing.items().values().stream().anyMatch(item -> ItemTimes.isOfStaleFeed(item, poll.time));
         isReported = true;
         bad.increment(listing.bad());
         polls.increment();
@@ -256,7 +275,7 @@ final class FeedSource implements Connector {
                         + (expired == 0 ? "" : ", expired " + expired)
                         + (poll.kept.isEmpty() ? "" : ", missing but kept " + poll.kept.size())
                         + (poll.answer.whyIncomplete() == null ? "" : "; the answer is incomplete")
-                        + (isStale ? "; the feed's time is old, so its items age" : "")
+                        + (writer.published().feed().isOld() ? "; the feed's time is old, so its items age" : "")
                         + schedule.longerTtl()
                                 .map(ttl -> "; the feed's ttl delays the next poll by " + ttl.toSeconds() + " s")
                                 .orElse(""));

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -150,8 +149,7 @@ final class FeedWriter implements AutoCloseable {
      * @param mapping decides whether retained messages are cleared
      */
     int removeAll(RowMapping mapping, long now) throws SinkFailedException, ConnectorException, InterruptedException {
-        FeedChanges changes =
-                apply(new FeedListing(Map.of(), 0, Set.of(), null, null), mapping, Freshness.WITHOUT_RULES, now, now);
+        FeedChanges changes = apply(FeedListing.EMPTY, mapping, Freshness.WITHOUT_RULES, now, now);
         try {
             send(id, null).get();
         } catch (KafkaException | ExecutionException e) {

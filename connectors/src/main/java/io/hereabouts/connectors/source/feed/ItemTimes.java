@@ -14,22 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param polledAt when the feed has last confirmed the item
  * @param period the milliseconds after which the item is due for a refresh
  */
-record ItemTimes(FeedItem item, @Nullable PublishedItem last, long polledAt, long period) {
-
-    /** The age up to which the time of a whole feed counts as current. Many feeds keep it while nothing changes. */
-    private static final long MAX_FEED_AGE = Duration.ofMinutes(5).toMillis();
+record ItemTimes(FeedItem item, @Nullable PublishedItem last, long polledAt, FeedClock.Verdict feed, long period) {
 
     /** The longest time for which an older version of an item is taken for the answer of a cache. */
     private static final long MAX_DOUBT = Duration.ofMinutes(5).toMillis();
 
+    /** The items of a frozen feed must become silent, but not expire, which by default they do after 30 days. */
+    private static final long FROZEN_PERIOD = Duration.ofDays(7).toMillis();
+
     /** Many feeds give whole seconds. */
     private static final long RESOLUTION = 1_000;
-
-    /** Returns whether an item has the time of its whole feed, and that time is too old for a poll to renew it. */
-    static boolean isOfStaleFeed(FeedItem item, long polledAt) {
-        long read = item.metadata().time().orElse(polledAt);
-        return !item.hasOwnTime() && read < polledAt - MAX_FEED_AGE && MessageTime.isPlausible(read, polledAt);
-    }
 
     private long read() {
         return item.metadata().time().orElse(polledAt);
@@ -37,7 +31,7 @@ record ItemTimes(FeedItem item, @Nullable PublishedItem last, long polledAt, lon
 
     /** Returns when the item's values are last known to have held, if it has no time of its own. */
     private long confirmedAt() {
-        return isOfStaleFeed(item, polledAt) ? read() : polledAt;
+        return feed.isOld() ? read() : polledAt;
     }
 
     /**
@@ -116,9 +110,12 @@ record ItemTimes(FeedItem item, @Nullable PublishedItem last, long polledAt, lon
             // If the clock has been set back, the item's age is unknown.
             return now;
         }
+        if (feed.isFrozen()) {
+            return last.publishedAt() + FROZEN_PERIOD;
+        }
         boolean isRenewable =
                 !item.hasOwnTime() && last.outdatedSince() == 0 && last.time() < Math.min(confirmedAt(), now);
-        // The lag of a stale feed does not count, because no refresh can make up for it.
+        // The lag of an old feed does not count, because no refresh can make up for it.
         long renewedAt = isRenewable ? last.time() + polledAt - confirmedAt() : Long.MAX_VALUE;
         return Math.min(renewedAt, last.publishedAt()) + period;
     }

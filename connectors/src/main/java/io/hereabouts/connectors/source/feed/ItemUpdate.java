@@ -110,6 +110,7 @@ record ItemUpdate(ItemTimes times, FeedMark mark, String payload, List<String> f
                 times.newestTime(mark, now),
                 times.newestRead(),
                 times.outdatedSince(mark),
+                times.feed().longestPause(),
                 fields,
                 at == null ? null : at.lon(),
                 at == null ? null : at.lat(),

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param newestRead the newest time that the mapping has read for the item
  * @param outdatedSince the poll that has first listed this version, if the latest state has ignored the version
  *     because its time has gone back; otherwise 0
+ * @param feedPause the milliseconds of the longest recent pause of the whole feed, for its {@link FeedClock}
  * @param fields the fields that the item has, followed by those that it has lost; null if they are unknown
  * @param payload null if it is unknown, is too large for {@link ClearedContent}, or is not retained
  */
@@ -26,6 +27,7 @@ record PublishedItem(
         long time,
         long newestRead,
         long outdatedSince,
+        long feedPause,
         @Nullable List<String> fields,
         @Nullable Double lon,
         @Nullable Double lat,
@@ -54,6 +56,6 @@ record PublishedItem(
 
     PublishedItem inDoubt() {
         return new PublishedItem(
-                null, publishedAt, time, newestRead, outdatedSince, fields, lon, lat, geofence, payload);
+                null, publishedAt, time, newestRead, outdatedSince, feedPause, fields, lon, lat, geofence, payload);
     }
 }

@@ -30,10 +30,20 @@ final class PublishedItems {
     private static final int MAX_ASSUMED_FIELDS = 64;
 
     private final Map<RetainedKey, PublishedItem> entries = new HashMap<>();
+    private final FeedClock clock = new FeedClock();
+    private FeedClock.Verdict feed = FeedClock.Verdict.CURRENT;
 
     /** @param entry null if the item has been removed */
     void put(RetainedKey key, @Nullable PublishedItem entry) {
         entries.compute(key, (same, before) -> entry);
+        if (entry != null) {
+            clock.restore(entry.feedPause());
+        }
+    }
+
+    /** Returns what the last listing says about the whole feed. */
+    FeedClock.Verdict feed() {
+        return feed;
     }
 
     Set<RetainedKey> keys() {
@@ -50,6 +60,7 @@ final class PublishedItems {
      * @param polledAt when the feed has last confirmed the listing
      */
     FeedChanges changesTo(FeedListing listing, Freshness freshness, long polledAt, long now) {
+        feed = clock.onPoll(listing, polledAt);
         List<ItemUpdate> updates = new ArrayList<>();
         Map<RetainedKey, PublishedItem> removed = new HashMap<>(entries);
         List<FeedItem> items = listing.items().values().stream()
@@ -62,7 +73,7 @@ final class PublishedItems {
         for (FeedItem item : items) {
             boolean isOnlyItem = listed.count(item.key().entity()) == 1;
             PublishedItem last = removed.remove(item.key());
-            ItemTimes times = new ItemTimes(item, last, polledAt, freshness.periodOf(item));
+            ItemTimes times = new ItemTimes(item, last, polledAt, feed, freshness.periodOf(item));
             if (last == null) {
                 updates.add(ItemUpdate.of(times, FeedMark.CHANGE, List.of(), isOnlyItem));
                 continue;
@@ -100,7 +111,8 @@ final class PublishedItems {
         for (FeedItem item : listing.items().values()) {
             PublishedItem last = entries.get(item.key());
             if (last != null && !hasEnded(item, now)) {
-                next = Math.min(next, new ItemTimes(item, last, polledAt, freshness.periodOf(item)).refreshAt(now));
+                ItemTimes times = new ItemTimes(item, last, polledAt, feed, freshness.periodOf(item));
+                next = Math.min(next, times.refreshAt(now));
             }
         }
         return next;

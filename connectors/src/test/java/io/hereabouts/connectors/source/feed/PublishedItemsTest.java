@@ -52,7 +52,7 @@ class PublishedItemsTest {
             """;
 
     private final RowMapping mapping = RowMapping.parseForFeed(MAPPING);
-    private final PublishedItems published = new PublishedItems();
+    private PublishedItems published = new PublishedItems();
     private Freshness freshness = Freshness.WITHOUT_RULES;
     private long now = 1_800_000_000_000L;
     private long lagMillis;
@@ -124,7 +124,7 @@ class PublishedItemsTest {
             assertThat(published.nextRefresh(listing("{id: 1}"), freshness, now, now))
                     .isGreaterThan(now);
         }
-        assertThat(sent).map(Publication::getEventTime).containsExactly(frozenAt, frozenAt, frozenAt);
+        assertThat(sent).map(Publication::getEventTime).containsExactly(frozenAt);
 
         lagMillis = 3_600_000;
         assertThat(sent(poll("{id: 1}"))).map(Publication::getEventTime).containsExactly(now - lagMillis);
@@ -144,15 +144,99 @@ class PublishedItemsTest {
     }
 
     @Test
-    void shouldStopRenewingItemsFiveMinutesAfterTheirFeedHasFrozen() throws Exception {
-        long frozenAt = now;
-        List<Publication> sent = new ArrayList<>();
-        for (int poll = 0; poll < 30; poll++, now += 30_000) {
-            lagMillis = now - frozenAt;
-            sent.addAll(sent(poll("{id: 1}")));
+    void shouldKeepItemsFreshForAnHourIfTheTimeOfTheirFeedChangesOnlyWithItsContent() throws Exception {
+        pollBusyFeed(15);
+
+        assertThat(minutesOfRefreshes(90)).endsWith(52L, 56L);
+    }
+
+    @Test
+    void shouldStopRefreshingItemsFiveMinutesAfterASteadyFeedHasFrozen() throws Exception {
+        lagMillis = 1_000;
+        for (int poll = 0; poll < 32; poll++, now += 30_000) {
+            poll("{id: 1}");
         }
 
-        assertThat(sent).map(each -> each.getEventTime() - frozenAt).containsExactly(0L, 240_000L, 240_000L, 240_000L);
+        assertThat(minutesOfRefreshes(30)).containsExactly(0L, 4L);
+    }
+
+    @Test
+    void shouldLearnTheLongPausesOfAFeedAndKeepThemThroughARestart() throws Exception {
+        minutesOfRefreshes(600);
+        lagMillis = 1_000;
+        FeedChanges changes = poll("{id: 1, speed: 1}");
+        published = new PublishedItems();
+        changes.done(mapping, now).forEach(published::put);
+
+        assertThat(minutesOfRefreshes(1_440)).hasSize(360);
+    }
+
+    @Test
+    void shouldRememberAQuietNightThroughABusyDay() throws Exception {
+        pollBusyFeed(600);
+        minutesOfRefreshes(480);
+        pollBusyFeed(960);
+
+        assertThat(minutesOfRefreshes(480)).hasSize(120);
+    }
+
+    @Test
+    void shouldNoticeAFreezeAfterFiveMinutesIfAFeedHasBeenBusyForADay() throws Exception {
+        pollBusyFeed(1_500);
+
+        assertThat(minutesOfRefreshes(30)).containsExactly(0L, 4L);
+    }
+
+    @Test
+    void shouldKeepTheItemsOfAFrozenFeedFromExpiring() throws Exception {
+        lagMillis = 7_200_000;
+        poll("{id: 1}");
+        now += Duration.ofDays(7).toMillis();
+        lagMillis += Duration.ofDays(7).toMillis();
+
+        assertThat(sent(poll("{id: 1}"))).map(Publication::getEventTime).containsExactly(now - lagMillis);
+    }
+
+    private void pollBusyFeed(int minutes) throws Exception {
+        lagMillis = 1_000;
+        for (int poll = 0; poll < 2 * minutes; poll++, now += 30_000) {
+            poll("{id: 1, speed: " + poll + "}");
+        }
+    }
+
+    @Test
+    void shouldNotTakeOneFreezeForAUsualPause() throws Exception {
+        minutesOfRefreshes(600);
+        lagMillis = 1_000;
+        for (int poll = 0; poll < 32; poll++, now += 30_000) {
+            poll("{id: 1}");
+        }
+
+        assertThat(minutesOfRefreshes(30)).containsExactly(0L, 4L);
+    }
+
+    @Test
+    void shouldNotTakeTheArrivalOfAnUnmodifiedAnswerForTheTimeOfTheFeed() throws Exception {
+        RowMapping byArrival = RowMapping.parseForFeed("{each: payload, to: a, entity: a, time: arrival}");
+        FeedListing unmodified = FeedListing.of(byArrival, "[{\"id\": 1}]".getBytes(UTF_8), now);
+        apply(unmodified, now);
+        now += 7_200_000;
+
+        assertThat(sent(apply(unmodified, now))).map(Publication::getEventTime).containsExactly(now);
+    }
+
+    /** Polls a feed whose time stands still, and returns the minutes in which its item is published as fresh. */
+    private List<Long> minutesOfRefreshes(int minutes) throws Exception {
+        long start = now;
+        List<Long> refreshes = new ArrayList<>();
+        for (; now < start + 60_000L * minutes; now += 30_000) {
+            lagMillis = now - start + 1_000;
+            for (Publication each : sent(poll("{id: 1}"))) {
+                assertThat(each.getEventTime()).isGreaterThanOrEqualTo(now - 1_000);
+                refreshes.add(lagMillis / 60_000);
+            }
+        }
+        return refreshes;
     }
 
     @ParameterizedTest

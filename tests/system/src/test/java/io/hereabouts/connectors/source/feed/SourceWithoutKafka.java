@@ -9,7 +9,6 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -20,7 +19,7 @@ public final class SourceWithoutKafka {
     private final Freshness freshness;
     private final PublishedItems published = new PublishedItems();
     private final MissingItems missing = new MissingItems();
-    private FeedListing listing = new FeedListing(Map.of(), 0, Set.of(), null, null);
+    private FeedListing listing = FeedListing.EMPTY;
     private long polledAt;
 
     public SourceWithoutKafka(String mapping, RuleSet rules) throws Exception {
