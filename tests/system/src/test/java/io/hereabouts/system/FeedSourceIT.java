@@ -570,7 +570,7 @@ class FeedSourceIT {
     }
 
     @Test
-    void shouldStopForAnotherSourceWithItsIdAndWarnOfOneWithItsItems() throws Exception {
+    void shouldStopForAnotherSourceWithItsIdAndRefuseOneWithItsItems() throws Exception {
         server.serve(scooters("a", 2));
         ChildProcess first = source().awaitReady();
 
@@ -582,7 +582,11 @@ class FeedSourceIT {
         assertThat(second.terminate(TIMEOUT)).isIn(0, ChildProcess.SIGTERM_EXIT_CODE);
         assertThat(second.output()).doesNotContain("Exception", "has published");
 
-        assertThat(source("other").awaitReady().output()).contains("The source test has published bike/a");
+        ChildProcess other = source("other");
+        assertThat(other.awaitExit(TIMEOUT)).isEqualTo(1);
+        assertThat(other.output()).contains("the source test has published bike/a");
+        assertThat(CompactedView.of(cluster.kafka, cluster.topics.feeds()).keySet())
+                .noneMatch(key -> key.startsWith("other"));
     }
 
     @Test

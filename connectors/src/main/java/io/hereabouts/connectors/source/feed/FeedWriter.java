@@ -120,13 +120,14 @@ final class FeedWriter implements AutoCloseable {
      *
      * @param polledAt when the feed has last confirmed the listing, in milliseconds since 1970
      * @throws SinkFailedException if Kafka has failed; the call can then be repeated, also with another listing
-     * @throws ConnectorException if another source with the same id has started, or Kafka has lost stored items
+     * @throws ConnectorException if another source with the same id has started, if this source is new and lists
+     *     items of another source, or if Kafka has lost stored items
      */
     FeedChanges apply(FeedListing listing, RowMapping mapping, Freshness freshness, long polledAt, long now)
             throws SinkFailedException, ConnectorException, InterruptedException {
         try {
+            checkOtherSources(listing);
             requireOwnership();
-            warnOfOtherSources(listing);
             FeedChanges changes = published.changesTo(listing, freshness, polledAt, now);
             write(changes, mapping, now);
             return changes;
@@ -181,9 +182,12 @@ final class FeedWriter implements AutoCloseable {
         }
     }
 
-    /** Reads the Kafka topic again for the first listing, so that the items of other sources need no memory. */
-    private void warnOfOtherSources(FeedListing listing) {
-        if (hasCheckedOtherSources) {
+    /**
+     * Reads the Kafka topic again for the first items, so that the items of other sources need no memory. A source that
+     * has items of its own only warns, because two such sources would otherwise keep each other from starting.
+     */
+    private void checkOtherSources(FeedListing listing) throws ConnectorException {
+        if (hasCheckedOtherSources || listing.items().isEmpty()) {
             return;
         }
         Map<String, RetainedKey> listed =
@@ -196,14 +200,18 @@ final class FeedWriter implements AutoCloseable {
                 ofOthers.compute(item, (same, other) -> record.value() == null ? null : key[0]);
             }
         });
-        ofOthers.entrySet().stream()
-                .findFirst()
-                .ifPresent(other -> LOG.warn(
-                        "The source {} has published {} too. If that was this feed, continue with its --id. If it"
-                                + " is another feed, the two overwrite each other, so give --mapping with another"
-                                + " 'to' and 'entity'",
-                        other.getValue(),
-                        other.getKey().entity()));
+        if (!ofOthers.isEmpty()) {
+            Map.Entry<RetainedKey, String> other =
+                    ofOthers.entrySet().iterator().next();
+            String conflict = "the source " + other.getValue() + " has published "
+                    + other.getKey().entity() + " too. If that was this feed, continue with --id " + other.getValue()
+                    + ". If it is another feed, the two overwrite each other, so give --mapping with another 'to' and"
+                    + " 'entity', or remove that source with --remove";
+            if (published.isEmpty()) {
+                throw new ConnectorException(conflict);
+            }
+            LOG.warn("The source {} is in conflict: {}", id, conflict);
+        }
         hasCheckedOtherSources = true;
     }
 
