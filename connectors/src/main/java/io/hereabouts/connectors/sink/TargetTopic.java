@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Kafka topic that a sink writes to. This class chooses record timestamps that the Kafka topic accepts, and warns
- * if its retention would delete a record at once. Not thread-safe.
+ * The Kafka topic that a sink writes to. This class chooses record timestamps that the Kafka topic accepts, and
+ * that its retention does not delete at once. Not thread-safe.
  */
 final class TargetTopic {
 
@@ -125,20 +125,23 @@ final class TargetTopic {
 
     /**
      * Returns the timestamp for a record: the event time, or {@code now} if Kafka might reject the event time as
-     * negative, too old or in the future. Logs one warning if event times are older than the retention of the Kafka
-     * topic. All times are epoch milliseconds.
+     * negative, too old or in the future, or if less than a tenth of the retention would be left for the record.
+     * All times are epoch milliseconds.
      */
     long timestamp(long eventTime, long now) {
         if (!accepts(eventTime, now)) {
             return now;
         }
-        if (now - eventTime > retainedAge && !warned) {
-            warned = true;
-            LOG.warn(
-                    "Event time {} is older than retention.ms of Kafka topic {}, which may delete it at once;"
-                            + " raise it, or set message.timestamp.type=LogAppendTime",
-                    Instant.ofEpochMilli(eventTime),
-                    name);
+        if (now - eventTime > retainedAge / 10 * 9) {
+            if (!warned) {
+                warned = true;
+                LOG.warn(
+                        "Event time {} is near or beyond retention.ms of Kafka topic {}, so such records get the"
+                                + " present time; their header event-time keeps the event time",
+                        Instant.ofEpochMilli(eventTime),
+                        name);
+            }
+            return now;
         }
         return eventTime;
     }

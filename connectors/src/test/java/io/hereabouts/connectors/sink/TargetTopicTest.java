@@ -25,6 +25,15 @@ class TargetTopicTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"delete, 0, 10000", "delete, 9050, 10000", "delete, 9200, 9200", "compact, 0, 0"})
+    void shouldTakeThePresentForAnEventTimeThatRetentionWouldDelete(String policy, long eventTime, long timestamp) {
+        TargetTopic topic = new TargetTopic(
+                "t", Map.of("message.timestamp.type", "CreateTime", "cleanup.policy", policy, "retention.ms", "1000"));
+
+        assertThat(topic.timestamp(eventTime, 10_000)).isEqualTo(timestamp);
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, 20000", "10000, 20000", "10500, 20000", "11500, 11500"})
     void shouldTakeThePresentForEventTimesThatAreNearlyAsOldAsARefusedOne(long eventTime, long timestamp) {
         TargetTopic topic = new TargetTopic("t", Map.of());
