@@ -1,6 +1,7 @@
 package io.hereabouts.connectors.replay;
 
 import io.hereabouts.model.entity.EntityId;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -41,6 +42,9 @@ final class LocalTimes {
     /** Identifies the rows of one entity within one repeated hour. */
     private record Pass(@Nullable EntityId entity, ZoneOffsetTransition change) {}
 
+    /** A record that was written so close to one of the two possible instants belongs to that instant. */
+    private static final long MAX_WRITE_DELAY = Duration.ofMinutes(10).toMillis();
+
     private final Overlap overlap;
     private final Map<Pass, LocalDateTime> last = new HashMap<>();
     private final Set<Pass> second = new HashSet<>();
@@ -51,6 +55,16 @@ final class LocalTimes {
 
     /** Converts the time of a row. Call it once for each row, in the order of the file. */
     EventTime of(LocalDateTime local, ZoneId zone, @Nullable EntityId entity) {
+        return of(local, zone, entity, /* writtenAt= */ 0);
+    }
+
+    /**
+     * Converts the time of a Kafka record. For {@link Overlap#ORDER}, the record's timestamp takes precedence, because
+     * a source that has restarted does not know the earlier records.
+     *
+     * @param writtenAt the timestamp, in milliseconds since 1970; 0 if there is none
+     */
+    EventTime of(LocalDateTime local, ZoneId zone, @Nullable EntityId entity, long writtenAt) {
         ZoneOffsetTransition change = zone.getRules().getTransition(local);
         if (change == null) {
             return at(local, zone.getRules().getOffset(local), null);
@@ -58,9 +72,20 @@ final class LocalTimes {
         if (change.isGap()) {
             return at(local, change.getOffsetBefore(), RowWarning.GAP_SHIFTED);
         }
-        return overlap == Overlap.LATER || (overlap == Overlap.ORDER && isSecond(new Pass(entity, change), local))
-                ? at(local, change.getOffsetAfter(), RowWarning.OVERLAP_LATER)
-                : at(local, change.getOffsetBefore(), RowWarning.OVERLAP_EARLIER);
+        EventTime earlier = at(local, change.getOffsetBefore(), RowWarning.OVERLAP_EARLIER);
+        EventTime later = at(local, change.getOffsetAfter(), RowWarning.OVERLAP_LATER);
+        if (overlap != Overlap.ORDER) {
+            return overlap == Overlap.LATER ? later : earlier;
+        }
+        Pass pass = new Pass(entity, change);
+        if (Math.abs(writtenAt - earlier.millis) <= MAX_WRITE_DELAY) {
+            last.put(pass, local);
+            return earlier;
+        }
+        if (Math.abs(writtenAt - later.millis) <= MAX_WRITE_DELAY) {
+            second.add(pass);
+        }
+        return isSecond(pass, local) ? later : earlier;
     }
 
     private boolean isSecond(Pass pass, LocalDateTime local) {

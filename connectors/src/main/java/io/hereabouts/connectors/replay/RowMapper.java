@@ -190,7 +190,8 @@ final class RowMapper {
 
         @Override
         public long toMillis(LocalDateTime local, ZoneId zone, @Nullable EntityId entity) {
-            LocalTimes.EventTime time = localTimes.of(local, zone, entity);
+            long writtenAt = row.kafka.path("timestamp").asLong();
+            LocalTimes.EventTime time = localTimes.of(local, zone, entity, writtenAt);
             RowWarning warning = time.warning();
             if (warning == RowWarning.GAP_SHIFTED && !mapping.file().shiftsGaps() && window.contains(time.millis())) {
                 hasGap = true;

@@ -16,6 +16,8 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordMapperTest {
 
@@ -68,6 +70,33 @@ class RecordMapperTest {
                                 ended,
                                 List.of()))
                 .isEqualTo(new RecordMapper.Result(List.of(), null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2024-10-27T00:30:00Z", "2024-10-27T01:30:00Z"})
+    void shouldDateARepeatedLocalTimeByItsRecordAfterARestartAndInADuplicate(Instant sent) throws Exception {
+        RecordMapper mapper = new RecordMapper(
+                RowMapping.parseForRecords("{entity: e, to: t, time: /at, time-zone: Europe/Berlin}"),
+                UserPropertyNames.DEFAULT);
+        byte[] value = "{\"at\": \"2024-10-27 02:30\"}".getBytes(StandardCharsets.UTF_8);
+        for (int offset = 0; offset < 2; offset++) {
+            ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(
+                    "in",
+                    0,
+                    offset,
+                    sent.toEpochMilli() + 2_000,
+                    TimestampType.CREATE_TIME,
+                    0,
+                    0,
+                    null,
+                    value,
+                    new RecordHeaders(),
+                    Optional.empty());
+
+            assertThat(mapper.map(record, value, List.of()).publications())
+                    .map(each -> each.publication().getEventTime())
+                    .containsExactly(sent.toEpochMilli());
+        }
     }
 
     @Test
