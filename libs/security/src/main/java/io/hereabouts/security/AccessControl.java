@@ -126,9 +126,9 @@ public final class AccessControl implements AutoCloseable {
         return new AccessControl(settings, descriptors, clock, MONOTONIC, counter);
     }
 
-    /** Returns why the current version of the security file or of a password file is invalid; empty if none is. */
+    /** Returns why the current version of the security file, or of a file that it names, is invalid. */
     public Optional<String> refusal() {
-        return file.refusal().or(() -> file.content().passwordProblems());
+        return file.refusal();
     }
 
     /** Returns whether the common name of a client certificate counts as the client's user name. */

@@ -53,15 +53,16 @@ record Policy(
         roles = Map.copyOf(roles);
     }
 
-    Policy withPasswordFiles(List<PasswordFiles.Entry> files) {
-        return new Policy(users, files, certificateRoles, anonymousRoles, tokens, sameUser, roles);
+    Policy withFiles(List<PasswordFiles.Entry> passwords, Optional<TokenRules> keys) {
+        return new Policy(users, passwords, certificateRoles, anonymousRoles, keys, sameUser, roles);
     }
 
-    /** Describes the problems of the password files; empty if they have none. */
-    Optional<String> passwordProblems() {
-        return passwordFiles.stream()
-                .flatMap(file -> file.problem().stream())
-                .reduce((first, next) -> first + "; " + next);
+    /** Describes the problems of the password files and of {@code jwks-file}. */
+    List<String> fileProblems() {
+        return Stream.concat(
+                        passwordFiles.stream().flatMap(file -> file.problem().stream()),
+                        tokens.flatMap(TokenRules::file).flatMap(KeyFile::problem).stream())
+                .toList();
     }
 
     /**

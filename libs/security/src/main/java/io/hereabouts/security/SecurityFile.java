@@ -44,14 +44,17 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
 
     @Override
     public Optional<Policy> update(Policy policy) {
-        return passwordFiles
-                .update(policy.passwordFiles(), policy.users().keySet())
-                .map(policy::withPasswordFiles);
+        Optional<List<PasswordFiles.Entry>> passwords =
+                passwordFiles.update(policy.passwordFiles(), policy.users().keySet());
+        Optional<TokenRules> keys = policy.tokens().flatMap(tokens::update);
+        return passwords.isEmpty() && keys.isEmpty()
+                ? Optional.empty()
+                : Optional.of(policy.withFiles(passwords.orElse(policy.passwordFiles()), keys.or(policy::tokens)));
     }
 
     @Override
-    public Optional<Path> included(Policy policy) {
-        return policy.tokens().flatMap(TokenRules::file);
+    public List<String> problems(Policy policy) {
+        return policy.fileProblems();
     }
 
     @Override

@@ -1,30 +1,30 @@
 package io.hereabouts.security;
 
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import io.hereabouts.runtime.ops.Urls;
 import io.hereabouts.runtime.settings.StrictObject;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.text.ParseException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads the section {@code jwt} of the security file, which configures JSON Web Tokens. Immutable. */
+/** Reads the section {@code jwt} of the security file, which configures JSON Web Tokens. Not thread-safe. */
 final class TokenFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
     /** The permitted signature algorithms. All are asymmetric, so the key that verifies a token cannot forge one. */
     private static final Set<String> ALGORITHMS =
@@ -37,16 +37,12 @@ final class TokenFile {
 
     private final Path directory;
     private final InstantSource clock;
+    private @Nullable KeyFile lastRead;
 
     /** @param directory the directory against which relative paths are resolved */
     TokenFile(Path directory, InstantSource clock) {
         this.directory = directory;
         this.clock = clock;
-    }
-
-    /** Resolves the path of {@code jwks-file}. */
-    Path resolve(String file) {
-        return directory.resolve(file);
     }
 
     Optional<TokenRules> read(StrictObject jwt, Set<String> roles) {
@@ -73,7 +69,8 @@ final class TokenFile {
         if (skew.isNegative() || skew.compareTo(MAX_SKEW) > 0) {
             jwt.problem("clock-skew-seconds", "expected 0 to " + MAX_SKEW.toSeconds());
         }
-        Optional<JWKSource<SecurityContext>> keys = keys(jwt);
+        Optional<KeyFile> file = jwt.parsed("jwks-file", directory::resolve).map(KeyFile::read);
+        Optional<JWKSource<SecurityContext>> keys = keys(jwt, file);
         Duration clockSkew = skew;
         Set<String> pinned = new LinkedHashSet<>(algorithms);
         jwt.refuseUnknownKeys();
@@ -86,33 +83,39 @@ final class TokenFile {
                         clockSkew,
                         new TokenRules.ClaimMapping(userClaim, rolesClaim, all)),
                 source,
-                jwt.text("jwks-file").map(this::resolve),
+                file,
                 clock));
     }
 
-    private Optional<JWKSource<SecurityContext>> keys(StrictObject jwt) {
-        Optional<String> file = jwt.text("jwks-file");
+    /**
+     * Returns the rules with the current version of their {@code jwks-file}; empty if that has not changed. An invalid
+     * version counts only when it is read for the second time, because the file may be half written.
+     */
+    Optional<TokenRules> update(TokenRules rules) {
+        KeyFile inEffect = rules.file().orElse(null);
+        if (inEffect == null) {
+            return Optional.empty();
+        }
+        KeyFile file = KeyFile.read(inEffect.path());
+        boolean isSettled = file.problem().isEmpty() || file.equals(lastRead);
+        lastRead = file;
+        if (!isSettled || file.equals(inEffect)) {
+            return Optional.empty();
+        }
+        file.problem()
+                .ifPresent(problem ->
+                        LOG.error("The jwks-file {}; no token is accepted, and a restart would fail", problem));
+        return Optional.of(rules.with(file, clock));
+    }
+
+    private static Optional<JWKSource<SecurityContext>> keys(StrictObject jwt, Optional<KeyFile> file) {
         Optional<String> url = jwt.text("jwks-url");
         if (file.isPresent() == url.isPresent()) {
             jwt.problem("jwks-file", "expected either jwks-file or jwks-url");
             return Optional.empty();
         }
-        return file.isPresent() ? fromFile(jwt, file.get()) : url.flatMap(u -> fromUrl(jwt, u));
-    }
-
-    private Optional<JWKSource<SecurityContext>> fromFile(StrictObject jwt, String file) {
-        try {
-            JWKSet keys = JWKSet.parse(Files.readString(resolve(file)));
-            if (keys.getKeys().isEmpty()) {
-                jwt.problem("jwks-file", resolve(file) + " has no keys");
-            }
-            return Optional.of(new ImmutableJWKSet<>(keys.toPublicJWKSet()));
-        } catch (IOException e) {
-            jwt.problem("jwks-file", resolve(file) + " cannot be read");
-        } catch (ParseException e) {
-            jwt.problem("jwks-file", resolve(file) + " is not a JSON Web Key Set: " + e.getMessage());
-        }
-        return Optional.empty();
+        file.flatMap(KeyFile::problem).ifPresent(problem -> jwt.problem("jwks-file", problem));
+        return file.map(KeyFile::source).or(() -> url.flatMap(text -> fromUrl(jwt, text)));
     }
 
     private static Optional<JWKSource<SecurityContext>> fromUrl(StrictObject jwt, String text) {

@@ -20,7 +20,6 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.ops.Urls;
-import java.nio.file.Path;
 import java.security.Key;
 import java.text.ParseException;
 import java.time.Duration;
@@ -93,14 +92,14 @@ final class TokenRules {
     }
 
     private final Expected wanted;
-    private final Optional<Path> file;
+    private final Optional<KeyFile> file;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
     private final JWKSource<SecurityContext> keys;
 
     /** The digests of the issuer's keys; null until they have been fetched. */
     private volatile @Nullable Set<String> knownKeys;
 
-    TokenRules(Expected wanted, JWKSource<SecurityContext> keys, Optional<Path> file, InstantSource clock) {
+    TokenRules(Expected wanted, JWKSource<SecurityContext> keys, Optional<KeyFile> file, InstantSource clock) {
         this.wanted = wanted;
         this.file = file;
         this.keys = keys;
@@ -126,9 +125,14 @@ final class TokenRules {
         }
     }
 
-    /** Returns the path of {@code jwks-file}; empty if the keys come from a URL. */
-    Optional<Path> file() {
+    /** Returns the version of {@code jwks-file} that is in effect; empty if the keys come from a URL. */
+    Optional<KeyFile> file() {
         return file;
+    }
+
+    /** Returns these rules with another version of {@code jwks-file}. */
+    TokenRules with(KeyFile next, InstantSource clock) {
+        return new TokenRules(wanted, next.source(), Optional.of(next), clock);
     }
 
     /**
@@ -206,6 +210,10 @@ final class TokenRules {
 
     /** Verifies a token, and returns its claims. May fetch keys, which blocks for seconds if their server is slow. */
     Claims read(String token) throws RefusedTokenException, KeysUnavailableException {
+        Optional<String> problem = file.flatMap(KeyFile::problem);
+        if (problem.isPresent()) {
+            throw new KeysUnavailableException(problem.get());
+        }
         try {
             JWTClaimsSet claims = processor.process(token, null);
             Instant expires = claims.getExpirationTime().toInstant().plus(wanted.clockSkew());

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.security.AuthenticationResult.Admitted;
+import io.hereabouts.testkit.services.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no mistake in one file keeps a revoked password valid, or ends the sessions of other users. */
 class RevocationTest {
@@ -32,7 +36,11 @@ class RevocationTest {
             users: {admin: {password: 'HASH', roles: [device]}}
             password-files: [{path: vehicles, roles: [device]}, {path: signs, roles: [sign]}]
             roles: {device: {publish: [{topics: a}]}, sign: {publish: [{topics: b}]}}
-            """;
+            jwt: {issuer: '%s', audience: %s, algorithms: [ES256], jwks-file: keys.json}
+            """.formatted(Tokens.ISSUER, Tokens.AUDIENCE);
+
+    private final Tokens issuer = new Tokens();
+    private final List<String> reloads = new CopyOnWriteArrayList<>();
 
     @TempDir
     Path directory;
@@ -46,17 +54,18 @@ class RevocationTest {
     void open() throws IOException {
         write("vehicles", "car:HASH bus:HASH");
         write("signs", "sign:HASH");
+        write("keys.json", issuer.keySet());
         write("security.yaml", YAML);
         access = AccessControl.open(
                 new SecuritySettings(directory.resolve("security.yaml"), Duration.ofMillis(10), false),
                 new DescriptorParser(DescriptorLimits.DEFAULT),
                 Clock.systemUTC(),
-                reload -> {});
+                reloads::add);
     }
 
     /** Replaces a file with one that is old enough to be read at once. In a password file, spaces separate lines. */
     private void write(String name, String text) throws IOException {
-        String lines = name.endsWith(".yaml") ? text : text.replace(' ', '\n');
+        String lines = name.contains(".") ? text : text.replace(' ', '\n');
         Path next = Files.writeString(
                 directory.resolve("next"),
                 lines.replace("HASH", HASH).replace("OTHER", PasswordHash.ofSecret("other")));
@@ -67,6 +76,12 @@ class RevocationTest {
     private AuthenticationResult login(String user) {
         return access.checkNow(
                 new Credentials("c", Optional.empty(), Optional.of(user), Optional.of("secret".getBytes(UTF_8))));
+    }
+
+    private AuthenticationResult login(Tokens signer) {
+        byte[] token =
+                signer.token("carol", Instant.now().plusSeconds(60), "device").getBytes(UTF_8);
+        return access.checkNow(new Credentials("c", Optional.empty(), Optional.empty(), Optional.of(token)));
     }
 
     private void awaitLogins(String users) {
@@ -121,6 +136,47 @@ class RevocationTest {
         awaitProblem(problem);
         assertThat(access.aclOfRoles(car)).as("the grants of its session").isPresent();
         assertThat(access.aclOfRoles(sign).orElseThrow().hasPublishGrantOn("b")).isTrue();
+    }
+
+    @Test
+    void shouldCountAnInvalidPasswordFileAsRefusedAndAValidOneBesideItAsApplied() throws IOException {
+        write("signs", "sign:HASH oops");
+        await().untilAsserted(() -> assertThat(reloads).containsExactly("refused"));
+
+        write("vehicles", "bus:HASH");
+
+        await().untilAsserted(() -> assertThat(reloads).containsExactly("refused", "applied"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"keys\": []}", "{\"keys\": [,]}", ""})
+    void shouldAcceptNoTokenWhileTheKeysAreInvalid(String keys) throws IOException {
+        Admission carol = ((Admitted) login(issuer)).admission();
+
+        write("keys.json", keys);
+
+        awaitProblem("keys.json");
+        assertThat(login(issuer).toString()).as("a reason to try again").contains("keys_unavailable");
+        assertThat(access.reauthorize(carol)).isEmpty();
+        assertThat(access.aclOfRoles(carol)).as("the grants of its session").isPresent();
+
+        write("keys.json", issuer.keySet());
+
+        await().untilAsserted(() -> assertThat(reloads).containsExactly("refused", "applied"));
+        assertThat(access.reauthorize(carol)).isPresent();
+        assertThat(access.refusal()).isEmpty();
+    }
+
+    @Test
+    void shouldReplaceTheKeysWhileTheSecurityFileIsInvalid() throws IOException {
+        write("security.yaml", YAML + "userz: {}");
+        awaitProblem("userz");
+        Tokens next = new Tokens();
+
+        write("keys.json", next.keySet());
+
+        await().untilAsserted(() -> assertThat(login(next)).isInstanceOf(Admitted.class));
+        assertThat(login(issuer)).isNotInstanceOf(Admitted.class);
     }
 
     @Test

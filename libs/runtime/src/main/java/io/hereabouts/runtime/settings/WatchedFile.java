@@ -44,6 +44,11 @@ public final class WatchedFile<T> implements AutoCloseable {
         default Optional<T> update(T content) {
             return Optional.empty();
         }
+
+        /** Describes the problems of the other files that {@link #update} has read into the content. */
+        default List<String> problems(T content) {
+            return List.of();
+        }
     }
 
     private final String setting;
@@ -92,9 +97,11 @@ public final class WatchedFile<T> implements AutoCloseable {
         return content;
     }
 
-    /** Returns the reason why the current version of the file was rejected, or empty if that version is in effect. */
+    /** Returns why the current version of the file was rejected, or else the {@linkplain Format#problems problems}. */
     public Optional<String> refusal() {
-        return Optional.of(lastProblem).filter(problem -> !problem.isEmpty());
+        return Optional.of(lastProblem)
+                .filter(problem -> !problem.isEmpty())
+                .or(() -> format.problems(content).stream().reduce((first, next) -> first + "; " + next));
     }
 
     /** Adds a listener, which is called on the background thread each time a changed file has taken effect. */
@@ -117,7 +124,7 @@ public final class WatchedFile<T> implements AutoCloseable {
             content = next;
             endRefusal();
             LOG.info("Reloaded {} {}", setting, path);
-            reportChange();
+            reportChange("applied");
         } catch (IOException e) {
             refuse("cannot be read: " + e.getMessage() + advice(e));
         } catch (InvalidDocumentException e) {
@@ -131,9 +138,10 @@ public final class WatchedFile<T> implements AutoCloseable {
     private void updateIfChanged() {
         try {
             format.update(content).ifPresent(next -> {
+                boolean hasNewProblem = !format.problems(content).containsAll(format.problems(next));
                 content = next;
                 LOG.info("Reloaded the files that {} {} refers to", setting, path);
-                reportChange();
+                reportChange(hasNewProblem ? "refused" : "applied");
             });
         } catch (RuntimeException e) {
             LOG.error("Failed to reload the files that {} {} refers to", setting, path, e);
@@ -141,8 +149,8 @@ public final class WatchedFile<T> implements AutoCloseable {
         }
     }
 
-    private void reportChange() {
-        counter.accept("applied");
+    private void reportChange(String outcome) {
+        counter.accept(outcome);
         listeners.forEach(Runnable::run);
     }
 
