@@ -554,7 +554,9 @@ class SecurityIT {
     @Test
     @OwnStack("changes the security file")
     void shouldReloadTheSecurityFile() {
+        // Each text has a new hash, and an invalid version would revoke the earlier one.
         String first = secured.text();
+        secured.apply(first);
         try (MqttTestClient alice = secured.connected("f1", "alice");
                 MqttTestClient bob = secured.connected("f2", "bob");
                 MqttTestClient watcher = secured.connected("f3", "watcher")) {
@@ -563,8 +565,10 @@ class SecurityIT {
             double refused = secured.reloads("refused");
             secured.replace(first.replace("roles: [all]}", "roles: [everything]}"));
             await().until(() -> secured.reloads("refused") > refused);
-            assertThat(secured.client("f5", "root", "secret").tryConnect())
-                    .as("the last valid version stays in effect")
+            await("the changed user is refused")
+                    .until(() -> secured.client("f5", "root", "secret").tryConnect() == 0x87);
+            assertThat(secured.client("f6", "works", "secret").tryConnect())
+                    .as("the last valid version stays in effect for the others")
                     .isZero();
             assertThat(alice.isConnected()).isTrue();
 

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates clients and gives them their ACLs, according to the security file. The file is reloaded periodically.
- * While a changed file is invalid, the previous rules stay in force, but its password files are still reloaded.
- * Thread-safe.
+ * While a changed file is invalid, the previous rules stay in force, except for its {@link ChangedLogins}, and the
+ * files that it names are still reloaded. Thread-safe.
  */
 public final class AccessControl implements AutoCloseable {
 

@@ -131,11 +131,15 @@ final class Authentication {
                 "no_role",
                 ReasonCode.NOT_AUTHORIZED,
                 "not authorized to connect",
-                "the security file gives the client no role");
+                policy.changed().include(admission, policy)
+                        ? "the security file is invalid, and has removed or changed this login"
+                        : "the security file gives the client no role");
     }
 
     private static Optional<Set<String>> roles(Policy policy, Admission admission) {
-        return policy.roleNames(admission).filter(names -> hasValidCredentials(policy, admission));
+        return policy.roleNames(admission)
+                .filter(names -> hasValidCredentials(policy, admission)
+                        && !policy.changed().include(admission, policy));
     }
 
     private static boolean hasValidCredentials(Policy policy, Admission admission) {

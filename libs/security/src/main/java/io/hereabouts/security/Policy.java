@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param anonymousRoles the roles of clients without credentials; empty if such clients are refused
  * @param tokens the rules for JSON Web Tokens; empty if no tokens are accepted
  * @param sameUser whether a client id is reserved for its user while the session lasts
+ * @param changed the logins that are refused, because a later, invalid version of the file has changed them
  */
 record Policy(
         Map<String, User> users,
@@ -33,7 +34,8 @@ record Policy(
         Optional<Set<String>> anonymousRoles,
         Optional<TokenRules> tokens,
         boolean sameUser,
-        Map<String, Role> roles) {
+        Map<String, Role> roles,
+        ChangedLogins changed) {
 
     /**
      * An entry under {@code users} in the security file.
@@ -54,7 +56,11 @@ record Policy(
     }
 
     Policy withFiles(List<PasswordFiles.Entry> passwords, Optional<TokenRules> keys) {
-        return new Policy(users, passwords, certificateRoles, anonymousRoles, keys, sameUser, roles);
+        return new Policy(users, passwords, certificateRoles, anonymousRoles, keys, sameUser, roles, changed);
+    }
+
+    Policy with(ChangedLogins logins) {
+        return new Policy(users, passwordFiles, certificateRoles, anonymousRoles, tokens, sameUser, roles, logins);
     }
 
     /** Describes the problems of the password files and of {@code jwks-file}. */

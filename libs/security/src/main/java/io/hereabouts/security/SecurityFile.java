@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,15 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
     }
 
     @Override
+    public Optional<Policy> restrict(Policy policy, byte[] valid, byte[] current) {
+        ChangedLogins changed = Arrays.equals(valid, current)
+                ? ChangedLogins.NONE
+                : ChangedLogins.between(
+                        new String(valid, StandardCharsets.UTF_8), new String(current, StandardCharsets.UTF_8));
+        return changed.equals(policy.changed()) ? Optional.empty() : Optional.of(policy.with(changed));
+    }
+
+    @Override
     public Policy parse(byte[] content) throws InvalidDocumentException {
         return parse(new String(content, StandardCharsets.UTF_8));
     }
@@ -94,7 +104,8 @@ final class SecurityFile implements WatchedFile.Format<Policy> {
         }
         Optional<TokenRules> rules = file.object("jwt").flatMap(written -> tokens.read(written, roles.keySet()));
         file.refuseUnknownKeys();
-        return new Policy(users, passwords, certificates, anonymous, rules, takeover.equals("same-user"), roles);
+        boolean sameUser = takeover.equals("same-user");
+        return new Policy(users, passwords, certificates, anonymous, rules, sameUser, roles, ChangedLogins.NONE);
     }
 
     private static User user(StrictObject written, Set<String> roles) {

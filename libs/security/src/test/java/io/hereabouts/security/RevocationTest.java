@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -96,9 +97,9 @@ class RevocationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"signs, sign:HASH oops, signs line 2", "security.yaml, 'userz: {}', userz"})
+    @CsvSource({"signs, sign:HASH oops, signs line 2", "security.yaml, 'YAMLuserz: {}', userz"})
     void shouldRevokeWhileAnotherFileIsInvalid(String file, String text, String problem) throws IOException {
-        write(file, text);
+        write(file, text.replace("YAML", YAML));
         awaitProblem(problem);
 
         write("vehicles", "bus:HASH");
@@ -136,6 +137,85 @@ class RevocationTest {
         awaitProblem(problem);
         assertThat(access.aclOfRoles(car)).as("the grants of its session").isPresent();
         assertThat(access.aclOfRoles(sign).orElseThrow().hasPublishGrantOn("b")).isTrue();
+    }
+
+    /** The mistake is a quote that is never closed, so the file is not even YAML. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            users: {                           | '# {'      | car bus sign
+            admin:                             | root:      | car bus sign
+            HASH                               | OTHER      | car bus sign
+            [device]}}                         | [sign]}}   | car bus sign
+            {path: vehicles, roles: [device]}, | ''         | admin sign
+            """)
+    void shouldRefuseTheLoginsThatAnInvalidSecurityFileHasChanged(String before, String after, String users)
+            throws IOException {
+        List<Admission> sessions = Stream.of("admin", "car")
+                .map(user -> ((Admitted) login(user)).admission())
+                .toList();
+
+        write("security.yaml", YAML.replace(before, after) + "takeover: 'anyone");
+
+        awaitLogins(users);
+        assertThat(login(issuer)).isInstanceOf(Admitted.class);
+        assertThat(sessions).allMatch(session -> access.aclOfRoles(session).isPresent());
+
+        write("security.yaml", YAML);
+
+        awaitLogins("admin car bus sign");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            anonymous:    | '# anonymous:'                    | anonymous
+            certificates: | '# certificates:'                 | certificate
+            jwt:          | '# jwt:'                          | token
+            users: {      | users: {stolen: {roles: [none]},  | certificate
+            """)
+    void shouldRefuseTheKindOfLoginThatAnInvalidSecurityFileHasRevoked(String before, String after, String kind)
+            throws IOException {
+        String valid = YAML + "anonymous: {roles: [sign]}\ncertificates: {roles: [device]}\n";
+        write("security.yaml", valid);
+        await().until(() -> reloads.contains("applied"));
+        Map<String, AuthenticationResult> logins = Map.of(
+                "anonymous", withoutPassword(Optional.empty()),
+                "certificate", withoutPassword(Optional.of("stolen")),
+                "token", login(issuer),
+                "password", login("admin"));
+
+        write("security.yaml", valid.replace(before, after) + "userz: {}");
+
+        await().untilAsserted(() -> assertThat(logins.entrySet())
+                .filteredOn(each -> access.reauthorize(((Admitted) each.getValue()).admission())
+                        .isEmpty())
+                .extracting(Map.Entry::getKey)
+                .containsExactly(kind));
+    }
+
+    private AuthenticationResult withoutPassword(Optional<String> certificate) {
+        return access.checkNow(new Credentials("c", certificate, Optional.empty(), Optional.empty()));
+    }
+
+    @Test
+    void shouldKeepAUserWhoSharesTheHashThatAnInvalidSecurityFileHasReplaced() throws IOException {
+        String valid = YAML.replace("users: {", "users: {van: {password: 'HASH', roles: [device]}, ");
+        write("security.yaml", valid);
+        awaitLogins("admin car bus van sign");
+
+        write("security.yaml", valid.replaceFirst("HASH", "OTHER") + "userz: {}");
+
+        awaitLogins("admin car bus sign");
+    }
+
+    @Test
+    void shouldKeepAllLoginsWhileTheSecurityFileCannotBeRead() throws IOException {
+        Files.delete(directory.resolve("security.yaml"));
+        awaitProblem("cannot be read");
+
+        write("vehicles", "bus:HASH");
+        awaitLogins("admin bus sign");
+        write("vehicles", "car:HASH");
+        awaitLogins("admin car sign");
     }
 
     @Test
@@ -195,7 +275,7 @@ class RevocationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            vehciles                                  | vehciles cannot be read
+            vehciles, roles: [sign]}, {path: vehicles | vehciles cannot be read
             copy, roles: [sign]}, {path: vehicles     | who is also in
             vehicles, roles: [sign]}, {path: vehicles | is listed twice
             """)

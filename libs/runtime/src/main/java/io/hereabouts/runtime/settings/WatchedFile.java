@@ -15,12 +15,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A configuration file that is reloaded when it changes. A background thread checks the file at a fixed interval. While
- * the file is invalid or unreadable, its last valid content stays in effect. Thread-safe.
+ * the file is invalid or unreadable, its last valid content stays in effect, unless the format
+ * {@linkplain Format#restrict restricts} it. Thread-safe.
  *
  * @param <T> the type of the parsed content, which must be immutable
  */
@@ -49,6 +51,16 @@ public final class WatchedFile<T> implements AutoCloseable {
         default List<String> problems(T content) {
             return List.of();
         }
+
+        /**
+         * Returns the content without what an invalid version of the file revokes; empty if that changes nothing.
+         *
+         * @param valid the version that is in effect
+         * @param current the invalid version, which has at least one byte, or {@code valid} if that is back
+         */
+        default Optional<T> restrict(T content, byte[] valid, byte[] current) {
+            return Optional.empty();
+        }
     }
 
     private final String setting;
@@ -61,6 +73,10 @@ public final class WatchedFile<T> implements AutoCloseable {
     // These are the bytes of the version that is in effect, and the bytes of the file that it includes.
     private byte[] seen;
     private byte[] seenIncluded;
+
+    /** The bytes that the previous check has refused; null if it has refused none. */
+    private byte @Nullable [] lastRefused;
+
     private volatile String lastProblem = "";
     private volatile T content;
 
@@ -110,11 +126,13 @@ public final class WatchedFile<T> implements AutoCloseable {
     }
 
     private void reloadIfChanged() {
+        byte[] file = new byte[0];
         try {
-            byte[] file = Files.readAllBytes(path);
+            file = Files.readAllBytes(path);
             // The included file is read only if the main file is unchanged, because a changed one may no longer include
             // it.
             if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
+                restrictTo(file);
                 endRefusal();
                 return;
             }
@@ -126,9 +144,9 @@ public final class WatchedFile<T> implements AutoCloseable {
             LOG.info("Reloaded {} {}", setting, path);
             reportChange("applied");
         } catch (IOException e) {
-            refuse("cannot be read: " + e.getMessage() + advice(e));
+            refuse(file, "cannot be read: " + e.getMessage() + advice(e));
         } catch (InvalidDocumentException e) {
-            refuse(e.problems().stream().map(String::valueOf).collect(Collectors.joining("; ")));
+            refuse(file, e.problems().stream().map(String::valueOf).collect(Collectors.joining("; ")));
         } catch (RuntimeException e) {
             LOG.error("Failed to reload {} {}", setting, path, e);
             counter.accept("refused");
@@ -154,7 +172,22 @@ public final class WatchedFile<T> implements AutoCloseable {
         listeners.forEach(Runnable::run);
     }
 
-    private void refuse(String why) {
+    /** Returns whether the content has changed. */
+    private boolean restrictTo(byte[] file) {
+        Optional<T> next = format.restrict(content, seen, file);
+        next.ifPresent(restricted -> {
+            content = restricted;
+            listeners.forEach(Runnable::run);
+        });
+        return next.isPresent();
+    }
+
+    private void refuse(byte[] file, String why) {
+        // A version that is seen only once may be half written. An empty or unreadable file revokes nothing.
+        if (file.length > 0 && Arrays.equals(file, lastRefused) && restrictTo(file)) {
+            LOG.warn("Although {} {} is invalid, the logins that it has changed are now refused", setting, path);
+        }
+        lastRefused = file;
         if (!why.equals(lastProblem)) {
             lastProblem = why;
             LOG.error("Refused {} {}; the last valid version stays in effect: {}", setting, path, why);
@@ -163,6 +196,7 @@ public final class WatchedFile<T> implements AutoCloseable {
     }
 
     private void endRefusal() {
+        lastRefused = null;
         if (!lastProblem.isEmpty()) {
             lastProblem = "";
             LOG.warn("{} {} is valid again, and in effect", setting, path);
