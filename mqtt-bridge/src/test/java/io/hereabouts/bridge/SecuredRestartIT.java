@@ -8,6 +8,7 @@ import io.hereabouts.security.Audit;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,12 +124,31 @@ class SecuredRestartIT {
     }
 
     @Test
-    void shouldEndTheSessionOfAUserAtAnEdgeWithoutASecurityFile() {
-        leaveSession(secured.edge, "open", "alice");
-        try (Edge open = secured.edge("open");
-                MqttTestClient anybody = MqttTestClient.create(open.port(), "open")) {
-            assertThat(anybody.resumeSession(600)).isFalse();
-            assertLogged("open", ".*: the session began with a security file, and this edge has none");
+    void shouldKeepASessionAndItsUserWhileTheSecurityFileIsRemoved() {
+        try (Edge first = secured.another("restarted")) {
+            leaveSession(first, "van", "alice");
+            leaveSession(first, "bus", "alice");
+        }
+
+        try (Edge open = secured.edge("restarted")) {
+            for (String id : List.of("van", "bus")) {
+                try (MqttTestClient client = MqttTestClient.create(open.port(), id)) {
+                    assertThat(client.resumeSession(600)).isTrue();
+                    await().untilAsserted(() -> assertThat(client.payloads()).containsExactly("waits"));
+                    client.subscribe("traffic/#", QOS_1);
+                }
+            }
+            publish(open, "traffic/x", "not for alice");
+            publish(open, "own/van", "between");
+            publish(open, "own/bus", "not for bob");
+        }
+
+        try (Edge third = secured.another("restarted")) {
+            MqttTestClient van = secured.client(third, "van", "alice");
+            assertThat(van.resumeSession(0)).isTrue();
+            await().untilAsserted(() -> assertThat(van.payloads()).contains("between"));
+            assertThat(van.payloads()).doesNotContain("not for alice");
+            assertNewSession(third, "bus", "bob");
         }
     }
 

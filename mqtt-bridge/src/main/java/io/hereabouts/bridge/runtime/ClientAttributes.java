@@ -26,9 +26,9 @@ public final class ClientAttributes {
     }
 
     /**
-     * Returns the user who owns the session, even while the client is offline; null without a security file. All
-     * anonymous clients have the user {@code ""}. A session that began without a security file gets a user at its first
-     * login. The user never changes afterward, because the session's share of each budget is charged to that user.
+     * Returns the user who owns the session, even while the client is offline; null until its first login under a
+     * security file. All anonymous clients have the user {@code ""}. The user never changes afterward, even if the file
+     * is removed, because the session's share of each budget is charged to that user.
      */
     public @Nullable String user() {
         return user;

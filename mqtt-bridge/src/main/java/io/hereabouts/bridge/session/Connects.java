@@ -235,17 +235,16 @@ final class Connects {
 
     /**
      * Ends the session if the connection does not want to resume it, or may not. Every user who may use the client id
-     * may resume a session that began without a security file.
+     * may resume a session that began without a security file. Without that file, every client may resume every
+     * session, which keeps its user, so that no other user gets its messages when the file returns.
      */
     private void endUnlessResumable(OwnClaim own, Session session, ClientConnection connection) {
         ClientConnection.Request request = connection.request();
         String user = request.identity().chargedUser();
         if (request.cleanStart() || session.isExpired(clock.millis())) {
             lifecycle.end(own);
-        } else if (session.user != null && !session.user.equals(user)) {
-            session.revocation = user == null
-                    ? "the session began with a security file, and this edge has none"
-                    : "another user has the client id now";
+        } else if (StoredSessions.areDifferentUsers(session.user, user)) {
+            session.revocation = "another user has the client id now";
             lifecycle.end(own);
         }
     }

@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.runtime.ClientAttributes;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -134,14 +133,8 @@ public final class SessionAuthorizer implements SessionListener, SubscriptionLis
     }
 
     private void setGrants(String client) {
-        ClientAttributes attributes = table.of(client);
-        Optional<AccessControl> access = security.access();
-        if (access.isPresent()) {
-            table.grant(client, new SessionGrants(access.get(), client, attributes));
-        } else if (attributes.user() == null) {
-            // A session that has a user began at an edge with a security file, and gains no rights by moving here.
-            table.grant(client, Grants.ALL);
-        }
+        AccessControl access = security.access().orElse(null);
+        table.grant(client, access == null ? Grants.ALL : new SessionGrants(access, client, table.of(client)));
     }
 
     private boolean hasFileChangedSinceConnect(String client) {
