@@ -32,12 +32,17 @@ import org.slf4j.LoggerFactory;
  * clock jumps, a live edge is kept because it answers the ping.
  *
  * <p>An edge that has been silent since the task started gets a full {@code edge.expiry} from that start. The whole
- * system may have been stopped, for example for an upgrade, and its edges may start later than its resolvers.
+ * system may have been stopped, for example for an upgrade, and its edges may start later than its resolvers. That time
+ * also begins again as long as no edge runs, because no edge can then adopt the sessions that a removal would end.
  */
 public final class EdgeExpiry implements TopicFollower.Task {
 
     private static final Logger LOG = LoggerFactory.getLogger(EdgeExpiry.class);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
+
+    /** Three times the interval at which an edge renews its lease. */
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(30);
+
     private static final int SCANS_PER_EXPIRY = 10;
     private static final int POLLS_PER_SCAN = 5;
 
@@ -55,9 +60,10 @@ public final class EdgeExpiry implements TopicFollower.Task {
 
     private long scannedAt;
 
-    private final long startedAt = System.nanoTime();
+    /** When this task started, or last found that no edge runs. */
+    private long startedAt = System.nanoTime();
 
-    /** The end offset of {@code edges} when this task first read it; -1 before that. */
+    /** The end offset of {@code edges} at that time; -1 until this task has read the Kafka topic. */
     private long endAtStart = -1;
 
     /**
@@ -158,6 +164,11 @@ public final class EdgeExpiry implements TopicFollower.Task {
         if (registry.hasLeases()) {
             log.readTo(log.write(Keys.probe(), null), event -> {});
         }
+        if (!isAnyEdgeRunning(registry)) {
+            startedAt = System.nanoTime();
+            endAtStart = registry.end();
+            pings.clear();
+        }
         for (EdgeId edge : registry.removals()) {
             remover.resume(edge);
         }
@@ -176,7 +187,14 @@ public final class EdgeExpiry implements TopicFollower.Task {
         }
     }
 
-    /** Returns the expired edges, without those that still get their time after the start of this task. */
+    /** An edge that has outlived another by half of {@code edge.expiry} has had the time to adopt its sessions. */
+    private boolean isAnyEdgeRunning(EdgeRegistry registry) {
+        long maxAgeMillis = Math.max(expiry.toMillis() / 2, MIN_SILENCE.toMillis());
+        return registry.leases().values().stream()
+                .anyMatch(lease -> !lease.stopped() && lease.age(registry.now()).toMillis() < maxAgeMillis);
+    }
+
+    /** Returns the expired edges, without those that still get their time after {@link #startedAt}. */
     private List<EdgeId> due(EdgeRegistry registry) {
         long minOffset = System.nanoTime() - startedAt >= expiry.toNanos() ? 0 : endAtStart;
         return registry.expired(expiry).stream()

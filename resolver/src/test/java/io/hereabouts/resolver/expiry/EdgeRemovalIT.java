@@ -59,6 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EdgeRemovalIT {
 
     private static final Duration EXPIRY = Duration.ofHours(1);
+    private static final EdgeId OTHER = EdgeId.of("running");
     private static final AtomicInteger EDGES = new AtomicInteger();
     private static final TestKafka KAFKA = TestKafka.shared();
     private static final TopicCatalogue TOPICS = new TopicCatalogue(KAFKA.prefix(), 1, (short) 1, Duration.ofDays(1));
@@ -166,16 +167,40 @@ class EdgeRemovalIT {
     void shouldGiveAnEdgeTimeToStartAfterTheWholeSystemWasStopped(int stoppedSeconds) throws Exception {
         Duration expiry = Duration.ofSeconds(4);
         heartbeat(Duration.ofSeconds(stoppedSeconds));
+        heartbeat(OTHER, Duration.ZERO);
         long from = end(TOPICS.edges());
         long startedAt = System.currentTimeMillis();
 
         try (var _ = EdgeExpiry.start(CONNECTION, TOPICS, config.group(), expiry, meters, () -> true)) {
-            await().untilAsserted(() -> assertThat(records(TOPICS.edges(), from))
-                    .filteredOn(record -> Arrays.equals(record.key(), Keys.leasePing(edge)))
-                    .first()
-                    .satisfies(ping ->
-                            assertThat(ping.timestamp()).isGreaterThanOrEqualTo(startedAt + expiry.toMillis())));
+            awaitFirstPing(from, startedAt + expiry.toMillis());
         }
+    }
+
+    @Test
+    void shouldKeepTheSessionsOfAnEdgeWhileNoOtherEdgeCanAdoptThem() throws Exception {
+        Duration expiry = Duration.ofSeconds(1);
+        heartbeat(EXPIRY);
+        for (EdgeId ofAnotherTest : log.registry().leases().keySet()) {
+            heartbeat(ofAnotherTest, EXPIRY);
+        }
+        long from = end(TOPICS.edges());
+
+        try (var _ = EdgeExpiry.start(CONNECTION, TOPICS, config.group(), expiry, meters, () -> true)) {
+            // Each scan writes a probe, and there are at most ten scans in the time of the expiry.
+            await().until(() -> end(TOPICS.edges()) >= from + 25);
+            assertThat(leftovers()).hasSize(2);
+            long startedAt = System.currentTimeMillis();
+            heartbeat(OTHER, Duration.ZERO);
+
+            awaitFirstPing(from, startedAt);
+        }
+    }
+
+    private void awaitFirstPing(long from, long notBefore) {
+        await().untilAsserted(() -> assertThat(records(TOPICS.edges(), from))
+                .filteredOn(record -> Arrays.equals(record.key(), Keys.leasePing(edge)))
+                .first()
+                .satisfies(ping -> assertThat(ping.timestamp()).isGreaterThanOrEqualTo(notBefore)));
     }
 
     @Test
@@ -400,9 +425,13 @@ class EdgeRemovalIT {
 
     /** Writes a heartbeat of the edge whose Kafka timestamp is the given time in the past. */
     private void heartbeat(Duration ago) throws Exception {
+        heartbeat(edge, ago);
+    }
+
+    private void heartbeat(EdgeId of, Duration ago) throws Exception {
         byte[] lease = Framing.encode(new EdgeLease("h", 1, 1, "run", "", 0L, "", false));
         producer.send(new ProducerRecord<>(
-                        TOPICS.edges(), 0, System.currentTimeMillis() - ago.toMillis(), Keys.lease(edge), lease))
+                        TOPICS.edges(), 0, System.currentTimeMillis() - ago.toMillis(), Keys.lease(of), lease))
                 .get();
         log.readToEnd();
     }
