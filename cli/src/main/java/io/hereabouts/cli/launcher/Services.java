@@ -22,6 +22,8 @@ import io.hereabouts.runtime.settings.StackSettings.MqttListener;
 import io.hereabouts.runtime.truncation.TruncationWatch;
 import io.hereabouts.tracker.Tracker;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.MirrorUpdater;
+import io.hereabouts.world.postgis.PostgisWorld;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,9 +72,12 @@ final class Services {
         return world;
     }
 
-    /** Starts a resolver and a {@link TruncationWatch} without waiting for them; {@link #awaitReady} waits. */
+    /** Starts a resolver and the tasks of its process without waiting for them; {@link #awaitReady} waits. */
     Resolver resolver(WorldSource world, MeterRegistry metrics) throws InterruptedException {
         started.add(TruncationWatch.start(wiring.kafka(), wiring.topics()));
+        if (world.world() instanceof PostgisWorld database) {
+            started.add(MirrorUpdater.start(wiring.kafka(), wiring.topics(), database));
+        }
         Resolver resolver = started.add(world.launchResolver(wiring.resolver(), metrics));
         health.watch("resolver", resolver);
         return resolver;

@@ -13,6 +13,7 @@ import io.hereabouts.world.postgis.EntityReplica;
 import io.hereabouts.world.postgis.PostgisWorld;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -61,6 +62,15 @@ public final class EntityMirror implements EntityReplica {
             world.reconcile(mirror);
             writer.flush();
             return new Difference(mirror.upserted, mirror.deleted);
+        }
+    }
+
+    /** Like {@link #sync}, but writes or deletes exactly the given entities, which needs no scan. */
+    static void copy(KafkaConnection kafka, TopicCatalogue topics, PostgisWorld world, Set<EntityId> ids)
+            throws WorldUnavailableException {
+        try (EntityWriter writer = new EntityWriter(kafka, topics, world.version(), acknowledged -> {})) {
+            world.copy(ids, new EntityMirror(kafka, topics, writer));
+            writer.flush();
         }
     }
 

@@ -311,6 +311,14 @@ public final class PostgisWorld implements WorldModel {
         }));
     }
 
+    /** Like {@link #reconcile}, but writes or deletes exactly the given entities, and does not read the replica. */
+    public void copy(Set<EntityId> ids, EntityReplica replica) throws WorldUnavailableException {
+        translateErrors(() -> transactions.write(connection -> {
+            new ReplicaReconciler(connection).copy(ids, replica);
+            return true;
+        }));
+    }
+
     /**
      * {@inheritDoc}
      *

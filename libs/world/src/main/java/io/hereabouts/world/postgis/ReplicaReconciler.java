@@ -8,7 +8,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Point;
@@ -36,7 +38,7 @@ final class ReplicaReconciler implements EntityReplica.Records {
             + " THEN ARRAY[ST_X(geom), ST_Y(geom)] ELSE '{}' END AS point,"
             + " CASE WHEN GeometryType(geom) = 'POINT' OR ST_IsEmpty(geom) THEN ''"
             + " ELSE encode(substr(sha256(ST_AsBinary(geom, 'NDR')), 1, 9), 'base64') END AS digest"
-            + " FROM hereabouts.entity) e FULL JOIN"
+            + " FROM hereabouts.entity) e %s JOIN"
             + " (SELECT DISTINCT ON (id) id, categories, point, digest FROM pg_temp.copied"
             + " ORDER BY id, place DESC) copy"
             + " ON copy.id = e.id WHERE array_to_string(e.categories, E'\\n') IS DISTINCT FROM copy.categories"
@@ -69,16 +71,26 @@ final class ReplicaReconciler implements EntityReplica.Records {
     }
 
     void run(EntityReplica replica) throws SQLException {
+        run(replica, replica::read, "FULL");
+    }
+
+    /** Writes only the given entities to the replica, without reading it. */
+    void copy(Collection<EntityId> entities, EntityReplica replica) throws SQLException {
+        // A record without categories differs from every entity.
+        run(replica, records -> entities.forEach(id -> records.add(id.value(), List.of(), List.of(), "")), "RIGHT");
+    }
+
+    private void run(EntityReplica replica, Consumer<EntityReplica.Records> read, String join) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(TABLE);
         }
         try {
-            replica.read(this);
+            read.accept(this);
         } catch (Failure e) {
             throw e.reason;
         }
         write();
-        try (PreparedStatement statement = connection.prepareStatement(DIFFERENCES)) {
+        try (PreparedStatement statement = connection.prepareStatement(DIFFERENCES.formatted(join))) {
             statement.setFetchSize(FETCH);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
