@@ -150,6 +150,11 @@ class OwnProgramsIT {
                     .untilAsserted(() -> assertThat(browser.evaluate("document.body.innerText"))
                             .startsWith("Hereabouts has refused this page:")
                             .contains("password"));
+            await().untilAsserted(() -> assertThat(
+                            browser.evaluate("performance.getEntriesByType('resource').map(each => each.name)"))
+                    .as("the URLs, which a proxy would log")
+                    .contains("/api/live")
+                    .doesNotContain("wrong"));
         }
     }
 
