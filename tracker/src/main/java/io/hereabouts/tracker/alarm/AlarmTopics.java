@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.AlarmTrack;
+import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.Report;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,9 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
 
     /** The interval of a topic name after its first message. Three of them outlast the pause of a daily sensor. */
     private static final long UNKNOWN_INTERVAL = Duration.ofHours(12).toMillis();
+
+    /** The interval of a topic name that the rule has never tested. The entity may have left it long ago. */
+    private static final long UNTESTED_INTERVAL = Duration.ofHours(1).toMillis();
 
     /** The first messages on a topic name show no interval if they come within this time, as when a device boots. */
     private static final long BURST = Duration.ofSeconds(10).toMillis();
@@ -94,9 +98,25 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
      */
     boolean hasStopped(int other) {
         AlarmTopic last = find(other);
+        return last == null || hasStopped(last);
+    }
+
+    /**
+     * Like {@link #hasStopped(int)}, for the topic name of one of the entity's values. The rule may not have tested the
+     * last message there, because another field was still unknown, or because the rule is newer.
+     */
+    boolean hasStopped(StatePayload value) {
+        int other = hashOf(value.getTopic());
+        long sent = value.getTime();
+        AlarmTopic last = find(other);
         if (last == null) {
-            return true;
+            return recent.size() == MAX_TOPICS || hasStopped(new AlarmTopic(other, sent, 0L, UNTESTED_INTERVAL, sent));
         }
+        return hasStopped(
+                new AlarmTopic(other, Math.max(sent, timeOf(last)), 0L, last.getInterval(), last.getInUseSince()));
+    }
+
+    private boolean hasStopped(AlarmTopic last) {
         boolean isNew = last.getInterval() < BURST && timeOf(last) - last.getInUseSince() < BURST;
         long own = isNew && !hasMovedBefore(last) ? UNKNOWN_INTERVAL : last.getInterval();
         return inUseSince() >= timeOf(last) && isPause(time - timeOf(last), Math.max(own, currentInterval()));

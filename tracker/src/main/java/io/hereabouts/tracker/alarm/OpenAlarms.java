@@ -2,7 +2,6 @@ package io.hereabouts.tracker.alarm;
 
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.AlarmRule;
-import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
@@ -111,9 +110,9 @@ final class OpenAlarms {
         holders.removeIf(holder ->
                 topics.hasStopped(holder) || alarm.releases(holder, message, scope.properties(), isRaised, hasNoValue));
         if (open != null && holders.isEmpty() && !alarm.clearsFromAnyTopic(isRaised)) {
-            topics.recent().stream()
-                    .map(AlarmTopic::getHash)
-                    .filter(other -> other != topics.current() && !topics.hasStopped(other))
+            message.valuesOnOtherTopics(alarm.rule().topic()).stream()
+                    .filter(value -> !topics.hasStopped(value))
+                    .map(value -> AlarmTopics.hashOf(value.getTopic()))
                     .filter(other -> alarm.isCalledForBy(other, message, scope.properties())
                             && !alarm.releases(other, message, scope.properties(), isRaised, hasNoValue))
                     .forEach(holders::add);

@@ -7,6 +7,7 @@ import io.hereabouts.schemas.state.LatestFields;
 import io.hereabouts.schemas.state.Values;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +75,13 @@ public final class MessageContent {
     public Optional<AlarmCondition.Input> dependentInput(
             Predicate<String> isTopic, Set<String> fields, AlarmCondition condition, TopicFilter topics) {
         return earlierInput(isTopic, fields, condition, topics, earlier -> input().completes(earlier, condition));
+    }
+
+    /** Returns the entity's latest values on the topic names of a rule, other than that of this message. */
+    public List<StatePayload> valuesOnOtherTopics(TopicFilter topics) {
+        return values.get()
+                .onTopics(topic -> topics.matches(topic) && !topic.equals(report.topic()))
+                .payloads();
     }
 
     /** Like {@link #dependentInput}, but for any message that has only some of the condition's fields. */

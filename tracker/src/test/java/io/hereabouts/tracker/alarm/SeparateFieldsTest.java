@@ -132,6 +132,34 @@ class SeparateFieldsTest {
         assertThat(send("van/7/rear", "temp", 4)).isEqualTo("cleared");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheAlarmOfASensorWhoseMessageTheRuleCouldNotTest(boolean isRuleNew) throws Exception {
+        String raise = "raise: 'payload.loaded && payload.temp > 8'";
+        if (!isRuleNew) {
+            useAlarm(raise);
+        }
+        send("van/7/rear", "temp", 15);
+        useAlarm(raise);
+
+        assertThat(send("van/7", "loaded", true)).isEqualTo("raised");
+        for (int i = 0; i < 9; i++) {
+            assertThat(send("van/7/front", "temp", 4)).isEmpty();
+        }
+        assertThat(send("van/7/rear", "temp", 4)).isEqualTo("cleared");
+    }
+
+    @Test
+    void shouldIgnoreATopicNameThatTheEntityHasLeftLongBeforeTheRule() throws Exception {
+        send("van/7/route-1", "speed", 90);
+        tracker.pass(ofSeconds(4 * 3_600));
+        useAlarm(OPEN);
+        send("van/7/route-2", "speed", 10);
+
+        assertThat(send("van/7/route-2", "door", true)).isEqualTo("raised");
+        assertThat(send("van/7/route-2", "speed", 0)).isEqualTo("cleared");
+    }
+
     @Test
     void shouldPreferTheFieldOfTheSameSensor() throws Exception {
         useAlarm("raise: 'payload.temp > payload.limit'");
