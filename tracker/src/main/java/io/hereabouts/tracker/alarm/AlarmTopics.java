@@ -123,14 +123,32 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
     }
 
     /**
-     * Returns whether the entity has given up other topic names before it used this one. A single message there is then
-     * one more stage of its way, and not the first reading of a slow sensor.
+     * Returns whether the entity has moved to this topic name from one that it has given up. A single message there is
+     * then one more stage of its way, and not the first reading of a slow sensor.
      */
     private boolean hasMovedBefore(AlarmTopic topic) {
         return recent.size() == MAX_TOPICS
                 || recent.stream()
                         .filter(each -> each.getHash() != current && timeOf(each) < timeOf(topic))
-                        .anyMatch(each -> isPause(time - timeOf(each), each.getInterval()));
+                        .anyMatch(each -> isPause(time - timeOf(each), each.getInterval()) && leadsToCurrent(each));
+    }
+
+    /**
+     * Returns whether the messages of a topic name have gone on at their pace, on one topic name after the other, up to
+     * the current one. If not, the topic name is that of a sensor which has paused.
+     */
+    private boolean leadsToCurrent(AlarmTopic first) {
+        long interval = first.getInterval();
+        long end = timeOf(first);
+        for (AlarmTopic next : recent) {
+            if (next.getHash() != current && timeOf(next) > end) {
+                if (next.getInUseSince() < end || isPause(next.getInUseSince() - end, interval)) {
+                    return false;
+                }
+                end = timeOf(next);
+            }
+        }
+        return !isPause(inUseSince() - end, interval) && !isPause(interval, currentInterval());
     }
 
     private static boolean isPause(long millis, long interval) {

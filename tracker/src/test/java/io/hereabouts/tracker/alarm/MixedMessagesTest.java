@@ -143,6 +143,22 @@ class MixedMessagesTest {
         assertThat(events()).containsExactly("raised 0");
     }
 
+    /** The third sensor has sent two messages, the slow one is warm at minute 30, and the front reports each minute. */
+    @ParameterizedTest
+    @CsvSource({"0, 1, 31", "28, 29, 40", "14, 29, 31"})
+    void shouldKeepTheFirstAlarmOfASlowSensorIfAThirdOneHasPaused(int first, int second, int frontBegins)
+            throws Exception {
+        send(first, "door", 4);
+        send(second, "door", 4);
+        send(30, "rear", 15);
+        for (int minute = frontBegins; minute < 90; minute++) {
+            send(minute, "front", 4);
+        }
+        send(90, "rear", 15);
+
+        assertThat(events()).containsExactly("raised 30");
+    }
+
     @Test
     void shouldNotTakeTheIntervalOfASlowSensorFromABurstAtItsStart() throws Exception {
         send(0, "rear", 15);
