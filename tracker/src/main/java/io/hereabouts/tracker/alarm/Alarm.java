@@ -1,11 +1,14 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import com.google.common.collect.Sets;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.RecentFailures;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * it does with a misspelled field name. All tasks of a tracker share an instance. Thread-safe.
  */
 public final class Alarm {
+
+    private static final long PROBLEM_MILLIS = Duration.ofHours(1).toMillis();
 
     private record Monitored(AlarmCondition condition, RecentFailures failures) {
 
@@ -49,6 +54,11 @@ public final class Alarm {
 
     /** The fields of both conditions. */
     private final Set<String> fields;
+
+    /** The last entity whose alarm has ended because it uses too many topic names; null if there is none. */
+    private volatile @Nullable String withTooManyTopics;
+
+    private volatile long tooManyTopicsAt;
 
     public Alarm(AlarmRule rule) {
         AlarmCondition clears = rule.clear();
@@ -154,9 +164,25 @@ public final class Alarm {
         return holds && !clears ? Finding.HOLDS : Finding.ENDS;
     }
 
-    /** Returns a message for the operator if a condition keeps failing; see {@link RecentFailures}. */
+    /** Notes that an entity's alarm has ended, because the topic name that called for it was evicted. */
+    void noteTooManyTopics(String entity) {
+        tooManyTopicsAt = MONOTONIC.millis();
+        withTooManyTopics = entity;
+    }
+
+    /**
+     * Returns a message for the operator if a condition keeps failing, as {@link RecentFailures} decides, or if an
+     * entity has used too many topic names in the last hour.
+     */
     public Optional<String> problem() {
         String input = rule.testsState() ? "state" : "message";
-        return raise.failures.problem(input).or(() -> clear == null ? Optional.empty() : clear.failures.problem(input));
+        return raise.failures
+                .problem(input)
+                .or(() -> clear == null ? Optional.empty() : clear.failures.problem(input))
+                .or(() -> Optional.ofNullable(withTooManyTopics)
+                        .filter(entity -> MONOTONIC.millis() - tooManyTopicsAt < PROBLEM_MILLIS)
+                        .map(entity -> "has ended an alarm of " + entity + ", which uses more than "
+                                + AlarmTopics.MAX_TOPICS + " topic names; give each sensor an entity of its own, or"
+                                + " divide the topic names among several alarms"));
     }
 }

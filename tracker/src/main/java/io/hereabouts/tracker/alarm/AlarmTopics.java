@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasDeviceTime) {
 
-    private static final int MAX_TOPICS = 16;
+    static final int MAX_TOPICS = 16;
 
     /** The number of intervals without a message after which the entity no longer uses a topic name. */
     private static final int MISSED_INTERVALS = 3;
@@ -99,6 +99,11 @@ record AlarmTopics(List<AlarmTopic> recent, int current, long time, boolean hasD
     boolean hasStopped(int other) {
         AlarmTopic last = find(other);
         return last == null || hasStopped(last);
+    }
+
+    /** Returns whether a topic name had to make room for others. */
+    boolean isEvicted(int other) {
+        return recent.size() == MAX_TOPICS && find(other) == null;
     }
 
     /**

@@ -107,6 +107,7 @@ final class OpenAlarms {
                 ? new ArrayList<>()
                 : new ArrayList<>(open.getHolders());
         boolean isHolder = holders.remove(/* element */ (Integer) topics.current());
+        boolean losesHolder = holders.stream().anyMatch(topics::isEvicted);
         holders.removeIf(holder ->
                 topics.hasStopped(holder) || alarm.releases(holder, message, scope.properties(), isRaised, hasNoValue));
         if (open != null && holders.isEmpty() && !alarm.clearsFromAnyTopic(isRaised)) {
@@ -127,6 +128,9 @@ final class OpenAlarms {
             holders.add(topics.current());
         }
         if (open != null && holders.isEmpty()) {
+            if (losesHolder) {
+                alarm.noteTooManyTopics(occasion.where.entity());
+            }
             close(open, hasNoValue ? NO_VALUE : null, message.payload());
         } else if (open != null && !holders.equals(open.getHolders())) {
             open = put(open, open.getSince(), open.getPending(), holders);

@@ -190,6 +190,19 @@ class MixedMessagesTest {
     }
 
     @Test
+    void shouldReportAProblemIfAnEntityHasMoreSensorsThanAnAlarmDistinguishes() throws Exception {
+        for (int sensor = 0; sensor <= AlarmTopics.MAX_TOPICS; sensor++) {
+            send(0, "probe-" + sensor, sensor == 0 ? 15 : 4);
+        }
+        assertThat(tracker.resolver.problems()).isEmpty();
+
+        send(0, "probe-17", 4);
+
+        assertThat(events()).containsExactly("raised 0", "cleared 0");
+        assertThat(tracker.resolver.problems().getFirst().text()).contains("box/7", "more than 16 topic names");
+    }
+
+    @Test
     void shouldKeepTheAlarmOfASensorThatReportsOnlyChanges() throws Exception {
         for (int minute = 0; minute < 20; minute++) {
             send(minute, "front", 4);
