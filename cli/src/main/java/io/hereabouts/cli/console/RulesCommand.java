@@ -1,12 +1,12 @@
 package io.hereabouts.cli.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.cli.common.Confirmation;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.Table;
-import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.RulesText;
 import io.hereabouts.rules.device.CoveredRules;
@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -160,8 +159,8 @@ public final class RulesCommand {
         @Option(names = "--replace", description = "remove the stored rules that the file lacks")
         private boolean replace;
 
-        @Option(names = "--yes", description = "do not ask for confirmation if the change discards data")
-        private boolean yes;
+        @Mixin
+        private Confirmation confirmation;
 
         @Option(names = "--force", description = "apply the file even if the rules have changed since 'rules get'")
         private boolean force;
@@ -181,7 +180,7 @@ public final class RulesCommand {
                 throw new InputException("give only one of --add and --replace");
             }
             RulesCopy copy = RulesCopy.read(file);
-            JsonNode applied = put(copy, yes);
+            JsonNode applied = put(copy, confirmation.isGiven());
             long version = applied.path("version").asLong();
             // After --add, the file is no copy of the new version, and must not pass for one.
             if (!dryRun && !add && copy.base().orElse(version) != version && !RulesCopy.isStandardInput(file)) {
@@ -258,11 +257,10 @@ public final class RulesCommand {
         }
 
         private void confirm(String losses) throws FailedException {
-            Optional<Terminal> terminal = Terminal.find().filter(unused -> !dryRun && !RulesCopy.isStandardInput(file));
-            if (terminal.isEmpty()) {
+            if (dryRun || RulesCopy.isStandardInput(file) || !confirmation.isPossible()) {
                 throw new FailedException(losses + "Nothing was stored. Give --yes to confirm.");
             }
-            if (!terminal.get().confirms(losses + "Apply it?")) {
+            if (!confirmation.ask(losses + "Apply it?")) {
                 throw new FailedException("nothing was stored");
             }
         }

@@ -1,7 +1,6 @@
 package io.hereabouts.cli.world;
 
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.model.entity.EntityId;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,10 +22,7 @@ final class Deletions {
                 + (ids.size() > SHOWN ? ", …" : "");
     }
 
-    /** Asks the user to confirm the deletion. Returns false if there is no terminal. */
-    static boolean isConfirmed(Set<EntityId> ids) {
-        return Terminal.find()
-                .map(terminal -> terminal.confirms("delete " + Plural.entities(ids.size()) + "?"))
-                .orElse(false);
+    static String question(Set<EntityId> ids) {
+        return "delete " + Plural.entities(ids.size()) + "?";
     }
 }

@@ -1,10 +1,10 @@
 package io.hereabouts.cli.world;
 
+import io.hereabouts.cli.common.Confirmation;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -56,8 +56,8 @@ final class WorldDeleteCommand implements Callable<Integer> {
     @Option(names = "--all", description = "delete every entity")
     private boolean all;
 
-    @Option(names = "--yes", description = "do not ask for confirmation")
-    private boolean yes;
+    @Mixin
+    private Confirmation confirmation;
 
     @Option(names = "--dry-run", description = "show what would be deleted, and delete nothing")
     private boolean dryRun;
@@ -75,15 +75,14 @@ final class WorldDeleteCommand implements Callable<Integer> {
         if ((given.isEmpty() ? 0 : 1) + (category == null ? 0 : 1) + (all ? 1 : 0) != 1) {
             throw new InputException("give exactly one of: ids, --category or --all");
         }
-        boolean asks = given.isEmpty() && !dryRun && !yes;
-        if (asks && Terminal.find().isEmpty()) {
-            throw new InputException((all ? "--all" : "--category")
-                    + " needs --yes without a terminal; --dry-run shows what would be deleted");
+        boolean asks = given.isEmpty() && !dryRun;
+        if (asks) {
+            confirmation.requireFor(all ? "--all" : "--category");
         }
         StackSettings settings = options.load();
         Wiring wiring = Wiring.of(settings);
         Set<EntityId> ids = given.isEmpty() ? previewed(settings, wiring) : known(settings, wiring);
-        if (asks && !ids.isEmpty() && !Deletions.isConfirmed(ids)) {
+        if (asks && !ids.isEmpty() && !confirmation.ask(Deletions.question(ids))) {
             ids = Set.of();
         }
         try (WorldTarget target =

@@ -1,11 +1,11 @@
 package io.hereabouts.cli.world;
 
+import io.hereabouts.cli.common.Confirmation;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.SettingsOptions;
-import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -64,8 +64,8 @@ final class WorldImportCommand implements Callable<Integer> {
                     + " lists them and asks for confirmation")
     private boolean deleteMissing;
 
-    @Option(names = "--yes", description = "with --delete-missing: do not ask for confirmation")
-    private boolean yes;
+    @Mixin
+    private Confirmation confirmation;
 
     @Option(names = "--json", description = "print the summary as JSON")
     private boolean json;
@@ -102,9 +102,8 @@ final class WorldImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (deleteMissing && !dryRun && !yes && Terminal.find().isEmpty()) {
-            throw new InputException(
-                    "--delete-missing needs --yes without a terminal; --dry-run shows what would be deleted");
+        if (deleteMissing && !dryRun) {
+            confirmation.requireFor("--delete-missing");
         }
         List<WorldFile> files = source.files(deleteMissing);
         StackSettings settings = options.load();
@@ -117,7 +116,8 @@ final class WorldImportCommand implements Callable<Integer> {
                 summary = read(files, target, scope);
                 SortedSet<EntityId> missing =
                         scope.isPresent() ? missing(settings, wiring, scope.get()) : new TreeSet<>();
-                long deleted = missing.isEmpty() || dryRun || !isConfirmed(missing) ? 0 : delete(missing, target);
+                boolean deletes = !missing.isEmpty() && !dryRun && confirmation.ask(Deletions.question(missing));
+                long deleted = deletes ? delete(missing, target) : 0;
                 outcome = Outcome.of(summary, dryRun, missing.size(), deleted);
             } finally {
                 // The entities that were read before a failure are still written.
@@ -150,10 +150,6 @@ final class WorldImportCommand implements Callable<Integer> {
                 .println(Plural.entities(missing.size()) + " of this source no longer in the input"
                         + Deletions.firstOf(missing));
         return missing;
-    }
-
-    private boolean isConfirmed(SortedSet<EntityId> missing) {
-        return yes || Deletions.isConfirmed(missing);
     }
 
     private static long delete(SortedSet<EntityId> missing, WorldTarget target) throws Exception {
