@@ -2,13 +2,15 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.rules.store.RuleTimes;
 import io.hereabouts.tracker.rules.PendingRules;
+import io.hereabouts.tracker.rules.ReplacedRules;
+import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.time.ClockSetBack;
 import io.hereabouts.tracker.time.TimerClock;
 import java.util.function.LongSupplier;
 
 /**
  * Decides which rules have started at the position of a task in its partition. A rule applies to the publications that
- * Kafka has stored after it, however late the task reads them.
+ * Kafka has stored after it, however late the task reads them. So does the change or the removal of a rule.
  *
  * <p>In doubt, a rule applies, because an event too many is better than a lost one. The rule and the publications can
  * be on different brokers, so the rule starts earlier by the tolerance of {@link ClockSetBack}. A rule with a time in
@@ -33,6 +35,15 @@ final class RuleStarts {
     private PendingRules lastPending = PendingRules.NONE;
     private long changes;
 
+    /** The epoch of the rules in use. A task never returns to older rules, which would end visits and alarms. */
+    private long epoch;
+
+    /** The end of the earlier version that is in use, or was last in use; 0 if there is none. */
+    private long replacedUntil;
+
+    /** The end of the last earlier version that the task has used and left; 0 if there is none. */
+    private long changedAt;
+
     /** @param processedUntil see {@link TimerClock#processedUntil} */
     RuleStarts(LongSupplier processedUntil, LongSupplier systemTime) {
         this.processedUntil = processedUntil;
@@ -56,6 +67,38 @@ final class RuleStarts {
         return ClockSetBack.isBetween(systemTime.getAsLong(), position());
     }
 
+    /**
+     * Returns whether a new task must wait with its sweep and its timers, because it cannot tell yet which version it
+     * has reached. The clock of the timers can be far behind the rules that the task's predecessor has used.
+     */
+    boolean awaitsPosition(ResolvedRules newest) {
+        return !newest.replaced().isEmpty()
+                && lastAppendedAt == 0
+                && Math.abs(systemTime.getAsLong() - readAt) <= IDLE_MILLIS_AFTER_BACKLOG;
+    }
+
+    /** Returns the version of the rules that applies at the position of the task. */
+    ResolvedRules versionOf(ResolvedRules newest) {
+        for (ReplacedRules version : newest.replaced()) {
+            if (version.rules().epoch() >= epoch && isAhead(version.until(), position())) {
+                if (version.until() != replacedUntil) {
+                    changedAt = replacedUntil;
+                    replacedUntil = version.until();
+                }
+                epoch = version.rules().epoch();
+                return version.rules();
+            }
+        }
+        changedAt = replacedUntil;
+        epoch = newest.epoch();
+        return newest;
+    }
+
+    /** Returns whether a time lies between a position and the present. */
+    private boolean isAhead(long time, long position) {
+        return ClockSetBack.isBetween(time, position) && !ClockSetBack.isBetween(time, systemTime.getAsLong());
+    }
+
     PendingRules pending(RuleTimes times) {
         PendingRules pending = findPending(times);
         if (!pending.equals(lastPending)) {
@@ -75,14 +118,12 @@ final class RuleStarts {
         if (!ClockSetBack.isBetween(times.latest(), position)) {
             return PendingRules.NONE;
         }
-        long now = systemTime.getAsLong();
-        return PendingRules.of(
-                times, added -> ClockSetBack.isBetween(added, position) && !ClockSetBack.isBetween(added, now));
+        return PendingRules.of(times, added -> isAhead(added, position));
     }
 
-    /** Returns when the newest rule was added that the task has reached; 0 if there is none. */
+    /** Returns the time of the last new rule, or of the last change in a backlog, that the task has reached, or 0. */
     long lastStart(RuleTimes times) {
         long position = position();
-        return times.latestOf(added -> !ClockSetBack.isBetween(added, position));
+        return Math.max(changedAt, times.latestOf(added -> !ClockSetBack.isBetween(added, position)));
     }
 }

@@ -81,11 +81,12 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         TaskOutput output = new TaskOutput(context, partitions, commits, config.names(), metrics);
         MemberScan members = new MemberScan(partition, partitions);
         starts = new RuleStarts(() -> clock.processedUntil(partition), context::currentSystemTimeMs);
-        tracks = new Tracks(context, quota, config.memory().cachedStates(), rules, starts, timers, members, output);
+        Supplier<ResolvedRules> reached = () -> starts.versionOf(rules.get());
+        tracks = new Tracks(context, quota, config.memory().cachedStates(), reached, starts, timers, members, output);
         deadLetters = new TaskDeadLetters(context);
         updates = new Updates(tracks, clock, deadLetters);
         forgetting = new Forgetting(tracks, output, config.retention());
-        sweep = new Sweep(tracks, forgetting, members, rules, starts);
+        sweep = new Sweep(tracks, forgetting, members, reached, starts);
 
         commits.add(context, tracks.store()::flush);
         punctuations = List.of(
@@ -136,6 +137,9 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         Uptime processed = timers.advance(rules.get().geofences().moving());
         long nanos = PUNCTUATION_NANOS / quota.tasks();
         forgetting.resume(System.nanoTime() + nanos);
+        if (starts.awaitsPosition(rules.get())) {
+            return;
+        }
         sweep.resume(processed, System.nanoTime() + nanos);
         sweep.addMembers(System.nanoTime() + nanos);
         timers.fire(processed, entity -> tracks.refresh(entity, processed), System.nanoTime() + nanos);

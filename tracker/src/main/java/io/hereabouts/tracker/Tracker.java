@@ -10,6 +10,7 @@ import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.status.RuleProblem;
 import io.hereabouts.schemas.status.TrackerStatus;
 import io.hereabouts.tracker.aggregate.Aggregator;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     private final GenerationsTopic generations;
     private final PositionFeed positions;
     private final RuleResolver resolver;
+    private final RuleChanges changes;
     private final StreamsSupervisor streams;
     private final Aggregator aggregator;
     private final TopicFollower forwarder;
@@ -93,13 +96,15 @@ public final class Tracker implements HealthCheck, AutoCloseable {
             this.generations = started.add(GenerationsTopic.follow(
                     config.kafka(), "hereabouts-tracker-generations", config.topics(), READ_TIMEOUT, change -> {}));
             TrackerGroups groups = started.add(new TrackerGroups(config.kafka()));
+            Supplier<TopicCatalogue> currentTopics =
+                    () -> config.topics().at(generations.now().current());
             this.positions = started.add(new PositionFeed(
                     config.kafka(),
                     config.names(),
                     config.positionMaxAge(),
                     new MovingEntities.Limits(
                             config.memory().movingGeofences(), config.memory().positions()),
-                    () -> config.topics().at(generations.now().current()),
+                    currentTopics,
                     groups,
                     registry));
             WorldEntities entities = started.add(new WorldEntities(
@@ -107,6 +112,7 @@ public final class Tracker implements HealthCheck, AutoCloseable {
                     config.stateDirectory().resolve("world"),
                     config.memory().cachedWorld()));
             this.resolver = new RuleResolver(world, entities, positions, config.maxGeofences(), this::isSuperseded);
+            this.changes = new RuleChanges(stored, resolver, groups, currentTopics);
             this.forwarder = started.add(EventForwarder.start(config.kafka(), config.topics(), this::status, metrics));
             this.webhooks = started.add(new Webhooks(
                     new WebhookSettings(config.kafka(), config.topics(), config.names(), config.secrets()),
@@ -156,12 +162,13 @@ public final class Tracker implements HealthCheck, AutoCloseable {
         RulesInUse wanted = stored.current();
         boolean hasResolved = resolved.getCount() == 0;
         try {
-            if (resolver.update(wanted.rules(), wanted.times(), INTERVAL)) {
+            if (changes.update(wanted, INTERVAL)) {
                 version = wanted.version().number();
                 metrics.rules(resolver);
                 resolved.countDown();
                 // The first update has left out the members of aggregates, which are more urgent.
                 if (hasResolved) {
+                    changes.dropProcessed();
                     resolver.copyWorld();
                 }
             }

@@ -220,8 +220,13 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     }
 
     public void useRules(String yaml) throws Exception {
+        changeRules(yaml, /* changedAt= */ 0);
+    }
+
+    /** Like {@link #useRules}, but the previous rules still apply to the publications before a time. */
+    public void changeRules(String yaml, long changedAt) throws Exception {
         document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
-        resolver.update(document, times, Duration.ZERO);
+        resolver.update(document, times, changedAt, Duration.ZERO);
     }
 
     /** Like {@link #useRules}, but the rules with these paths, such as {@code alarms.sos}, were added at a time. */
@@ -245,7 +250,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     public void change(ChangeSet changes) throws Exception {
         world.apply(changes);
-        resolver.update(document, times, Duration.ZERO);
+        resolver.update(document, times, /* changedAt= */ 0, Duration.ZERO);
     }
 
     public void addSite(String id, String wkt) throws Exception {

@@ -356,6 +356,26 @@ class TrackerFailoverIT {
                         "depot/1", List.of("silent")));
     }
 
+    @Test
+    void shouldTestABacklogAgainstTheRulesOfItsTime() throws Exception {
+        String rules = "alarms: {%s: {raise: \"topic == 'fleet/sos'\"}}";
+        startStack(rules.formatted("before"), List.of());
+        publish("fleet/sos", "van/1", AWAY);
+        // A change applies from five seconds before it was stored.
+        long changeable = System.currentTimeMillis() + 5_100;
+        await().until(() -> System.currentTimeMillis() > changeable);
+        cluster.applyRules(rules.formatted("after"));
+        publish("fleet/sos", "van/2", AWAY);
+
+        startTrackerComponent();
+
+        events.awaitAtLeast(3);
+        assertThat(events.byEntity(event ->
+                        event.path("rule").asText() + " " + event.path("event").asText()))
+                .isEqualTo(
+                        Map.of("van/1", List.of("before raised", "before cleared"), "van/2", List.of("after raised")));
+    }
+
     private Component startTrackerComponent() throws Exception {
         return cluster.add(Component.start(Component.Kind.TRACKER, cluster.settings(settings), waitsFor -> {}));
     }

@@ -5,6 +5,7 @@ import io.hereabouts.tracker.aggregate.Aggregates;
 import io.hereabouts.tracker.alarm.Alarm;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.world.WorldEntities;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param world what the alarms need to know about entities, which always follows the newest world version
  * @param epoch a number that increases with each change that can affect stored entities: new rules, or a change of
  *     a collection's geofences, or of the members of a silence rule or an aggregate
+ * @param replaced the earlier versions that a backlog may still need, oldest first
  */
 public record ResolvedRules(
         CollectionRules geofences,
@@ -27,7 +29,12 @@ public record ResolvedRules(
         Map<String, Alarm> alarms,
         RuleTimes times,
         WorldEntities world,
-        long epoch) {
+        long epoch,
+        List<ReplacedRules> replaced) {
+
+    ResolvedRules withReplaced(List<ReplacedRules> versions) {
+        return new ResolvedRules(geofences, members, aggregates, alarms, times, world, epoch, versions);
+    }
 
     /** Returns whether an entity is among the {@code entities} of a silence rule. */
     public boolean isMember(String entity) {

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns the document of rules into {@link ResolvedRules}, and does so again when the rules or the world model change.
- * Only one thread may call {@link #update}; the other methods are thread-safe.
+ * Only one thread may call the methods that change {@link #rules}; the other methods are thread-safe.
  */
 public final class RuleResolver {
 
@@ -86,6 +86,8 @@ public final class RuleResolver {
     private final RuleNeighborhoods<Set<String>> silenceRules;
     private final RuleNeighborhoods<PlaceMembers> memberships;
     private final Predicate<RuleSet> isSuperseded;
+    private final int maxGeofences;
+    private boolean hasUpdated;
     private long worldVersion = -1;
     private long changesOfRead;
     private volatile @Nullable ResolvedRules rules;
@@ -111,6 +113,7 @@ public final class RuleResolver {
         this.silenceRules = new RuleNeighborhoods<>(world, "silence", "entities", maxGeofences);
         this.memberships = new RuleNeighborhoods<>(world, "aggregates", "members", maxGeofences);
         this.isSuperseded = isSuperseded;
+        this.maxGeofences = maxGeofences;
     }
 
     /** Returns the current rules. {@link #update} must have succeeded at least once. */
@@ -141,9 +144,9 @@ public final class RuleResolver {
         return all;
     }
 
-    /** Calls {@link #update(RuleSet, RuleTimes, Duration)} for rules that apply to publications of any age. */
+    /** Calls {@link #update(RuleSet, RuleTimes, long, Duration)} for rules that apply to publications of any age. */
     public boolean update(RuleSet document, Duration wait) throws WorldUnavailableException, InterruptedException {
-        return update(document, RuleTimes.NONE, wait);
+        return update(document, RuleTimes.NONE, /* changedAt= */ 0, wait);
     }
 
     /**
@@ -151,12 +154,40 @@ public final class RuleResolver {
      * moving geofences have changed, waits until their positions are loaded. The first call leaves the
      * {@code members} of aggregates to the second.
      *
+     * @param changedAt if the document is new, the time up to which the previous one applies, in epoch milliseconds; 0
+     *     if it applies no longer
      * @param wait the maximum time to wait for a change of the world model if the rules are unchanged
      * @return false if nothing was updated, because these rules were superseded meanwhile
      * @throws WorldUnavailableException if the world model cannot be read. The rules then stay unchanged, and the next
      *     call tries again.
      */
-    public boolean update(RuleSet document, RuleTimes times, Duration wait)
+    public boolean update(RuleSet document, RuleTimes times, long changedAt, Duration wait)
+            throws WorldUnavailableException, InterruptedException {
+        boolean isResolved = resolve(document, times, changedAt, wait, () -> isSuperseded.test(document));
+        hasUpdated |= isResolved;
+        return isResolved;
+    }
+
+    /**
+     * Like {@link #update(RuleSet, RuleTimes, long, Duration)}, for a version that has been replaced before the tracker
+     * has started. Call it for each such version, oldest first, and before the first update.
+     *
+     * @param newest the current rules, whose change cancels the call
+     */
+    public boolean resolveReplaced(RuleSet document, RuleTimes times, long changedAt, RuleSet newest)
+            throws WorldUnavailableException, InterruptedException {
+        return resolve(document, times, changedAt, Duration.ZERO, () -> isSuperseded.test(newest));
+    }
+
+    /** Releases the earlier versions that have ended before a time, in epoch milliseconds. */
+    public void dropReplacedBefore(long time) {
+        ResolvedRules current = rules();
+        rules = current.withReplaced(
+                current.replaced().stream().filter(each -> each.until() >= time).toList());
+    }
+
+    private boolean resolve(
+            RuleSet document, RuleTimes times, long changedAt, Duration wait, BooleanSupplier isCanceled)
             throws WorldUnavailableException, InterruptedException {
         ResolvedRules before = rules;
         boolean isNewDocument = before == null || !before.geofences().document().equals(document);
@@ -164,9 +195,8 @@ public final class RuleResolver {
             worldVersion = world.version();
         }
         List<WorldChange> changes = world.awaitChanges(worldVersion, isNewDocument ? Duration.ZERO : wait);
-        BooleanSupplier isCanceled = () -> isSuperseded.test(document);
         // The members of aggregates can take a minute, which must not delay the events after a start.
-        Map<String, Definition<PlaceMembers>> places = before == null ? Map.of() : placesOf(document);
+        Map<String, Definition<PlaceMembers>> places = hasUpdated ? placesOf(document) : Map.of();
         entities.apply(changes);
         if (!collections.update(fixedCollectionsOf(document), changes, isCanceled)
                 || !silenceRules.update(entitiesOf(document), changes, isCanceled)
@@ -191,15 +221,35 @@ public final class RuleResolver {
         changes.forEach(change -> worldVersion = change.version());
         changesOfRead = entities.changesOfRead();
         updateProblems(moving, document, aggregates);
+        CollectionRules next = new CollectionRules(document, geofences, moving, /* pending= */ Set.of());
         rules = new ResolvedRules(
-                new CollectionRules(document, geofences, moving, /* pending= */ Set.of()),
+                next,
                 members,
                 new Aggregates(document, aggregates),
                 alarmsOf(document, before),
                 times,
                 entities,
-                epoch);
+                epoch,
+                before == null ? List.of() : isNewDocument ? replaced(before, changedAt, next) : before.replaced());
         return true;
+    }
+
+    /** Returns the earlier versions after a change of the document. */
+    private List<ReplacedRules> replaced(ResolvedRules before, long changedAt, CollectionRules next) {
+        if (!before.geofences().moving().rules().equals(next.moving().rules())) {
+            // The tracker reads positions only for the moving geofences of the current rules.
+            return List.of();
+        }
+        List<ReplacedRules> all = new ArrayList<>(before.replaced());
+        if (changedAt > 0 && before.geofences().areStored()) {
+            all.add(new ReplacedRules(before.withReplaced(List.of()), changedAt));
+        }
+        List<ReplacedRules> kept =
+                ReplacedRules.newestWithin(maxGeofences, all, next.collections().values());
+        if (kept.size() < all.size()) {
+            LOG.warn("Cannot keep all earlier versions of the rules in memory, so newer rules apply to any backlog");
+        }
+        return kept;
     }
 
     /**

@@ -30,6 +30,7 @@ public final class RulesFollower implements HealthCheck, AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private RulesLog log = new RulesLog();
     private volatile RulesInUse current = RulesInUse.NONE;
+    private volatile List<RulesVersion> versions = List.of();
 
     /**
      * Reads the Kafka topic {@code rules} to its end, and starts following it.
@@ -63,13 +64,25 @@ public final class RulesFollower implements HealthCheck, AutoCloseable {
         return current;
     }
 
+    /** Returns the kept versions, newest first. They need not be valid. */
+    public List<RulesVersion> versions() {
+        return versions;
+    }
+
+    /** Returns the rules of a version, or empty if the version is invalid for this process. */
+    public Optional<RulesInUse> parse(RulesVersion version) {
+        return Optional.of(RulesInUse.NONE.next(List.of(version), limits))
+                .filter(rules -> rules.refusal().isEmpty());
+    }
+
     /** Adds a listener, which is called on the background thread after a new version was applied or refused. */
     public void onChange(Runnable listener) {
         listeners.add(listener);
     }
 
     private void choose() {
-        RulesInUse next = current.next(log.versions(), limits);
+        versions = log.versions();
+        RulesInUse next = current.next(versions, limits);
         current = next;
         long number = next.version().number();
         next.refusal()
