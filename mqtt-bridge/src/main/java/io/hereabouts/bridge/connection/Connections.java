@@ -124,7 +124,7 @@ public final class Connections implements AutoCloseable {
                 Runtime.getRuntime().availableProcessors(), DaemonThreads.named(config.clientId("parser")));
         health.watchThread("the pool that parses subscriptions", parsers);
         this.splitters = splitterPool(config);
-        this.derived = new DerivedPublications(config.names(), devices.problems(), refusals, metrics);
+        this.derived = new DerivedPublications(config.names(), devices, refusals, metrics);
     }
 
     /** The pool discards tasks after its shutdown, because the lookup of an area may still end then. */

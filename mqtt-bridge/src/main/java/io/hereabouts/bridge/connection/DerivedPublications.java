@@ -2,6 +2,7 @@ package io.hereabouts.bridge.connection;
 
 import com.google.common.base.Suppliers;
 import com.google.common.base.Utf8;
+import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.RuleProblems;
 import io.hereabouts.bridge.packet.ApplicationMessage;
 import io.hereabouts.bridge.packet.UserProperties;
@@ -46,12 +47,14 @@ final class DerivedPublications {
     private final RuleProblems problems;
     private final Refusals refusals;
     private final EdgeMetrics metrics;
-    private final ZoneErrors zoneErrors = new ZoneErrors();
-    private final FastClocks fastClocks = new FastClocks();
+    private final ZoneErrors zoneErrors;
+    private final FastClocks fastClocks;
 
-    DerivedPublications(UserPropertyNames names, RuleProblems problems, Refusals refusals, EdgeMetrics metrics) {
+    DerivedPublications(UserPropertyNames names, Devices devices, Refusals refusals, EdgeMetrics metrics) {
         this.names = names;
-        this.problems = problems;
+        this.problems = devices.problems();
+        this.zoneErrors = devices.zoneErrors();
+        this.fastClocks = new FastClocks(problems::noteTooManyLists);
         this.refusals = refusals;
         this.metrics = metrics;
     }

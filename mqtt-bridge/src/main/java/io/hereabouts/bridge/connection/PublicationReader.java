@@ -27,7 +27,6 @@ import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PositionSigns;
 import io.hereabouts.rules.device.PublishRule;
-import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
@@ -98,7 +97,6 @@ final class PublicationReader {
     private final Devices devices;
     private final UnrecognizedMessages unrecognized;
     private final FirstCopyTimes firstCopies = new FirstCopyTimes();
-    private final ZoneErrors zoneErrors = new ZoneErrors();
 
     PublicationReader(
             EdgeConfig config,
@@ -163,7 +161,7 @@ final class PublicationReader {
         if (!read.zoneDoubts().exist() || authorized.isReplayed() || isSent(message, "time")) {
             return authorized;
         }
-        Metadata corrected = zoneErrors.correct(
+        Metadata corrected = devices.zoneErrors().correct(
                 rule,
                 authorized.key(),
                 read,

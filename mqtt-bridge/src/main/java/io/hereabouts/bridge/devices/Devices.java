@@ -10,6 +10,7 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.settings.WatchedFile;
@@ -27,6 +28,7 @@ public final class Devices {
     private final Optional<WatchedFile<RuleSet>> file;
 
     private final RuleProblems problems = new RuleProblems(InstantSource.system());
+    private final ZoneErrors zoneErrors = new ZoneErrors(problems::noteTooManyClocks);
     private final UnrecognizedMessages unrecognized;
 
     private Devices(Optional<RulesFollower> stored, Optional<WatchedFile<RuleSet>> file, InstantSource clock) {
@@ -89,6 +91,10 @@ public final class Devices {
 
     public RuleProblems problems() {
         return problems;
+    }
+
+    public ZoneErrors zoneErrors() {
+        return zoneErrors;
     }
 
     public UnrecognizedMessages unrecognized() {

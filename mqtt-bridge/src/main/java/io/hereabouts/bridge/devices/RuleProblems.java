@@ -1,9 +1,12 @@
 package io.hereabouts.bridge.devices;
 
 import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.rules.device.DeviceMessage;
+import io.hereabouts.rules.device.FastClocks;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PositionSigns;
 import io.hereabouts.rules.device.PublishRule;
+import io.hereabouts.rules.device.ZoneErrors;
 import io.hereabouts.schemas.status.RuleProblem;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The problems of publish rules on this edge: the items that a rule has left out, the values that it keeps missing, and
- * the local times that it reads in the wrong zone. A problem has its latest reason, and is forgotten when the rules
- * change, or after an hour in which it has not occurred. The reasons can quote payloads, so only administrators may see
- * them. Thread-safe.
+ * the times that are wrong. A problem has its latest reason, and is forgotten when the rules change, or after an hour
+ * in which it has not occurred. The reasons can quote payloads, so only administrators may see them. Thread-safe.
  */
 public final class RuleProblems {
 
@@ -45,11 +47,14 @@ public final class RuleProblems {
     /** The keys of a rule that are watched. A time and an accuracy are optional for many devices. */
     private static final List<String> VALUES = List.of("entity", "location", "geofence", "expires");
 
-    private static final String TIME_ZONE = "time-zone";
-    private static final String WRONG_ZONE = "reads local times in the wrong zone, and corrects them by their arrival;"
-            + " set its key 'time-zone' to the name of a zone, such as Europe/Berlin";
+    private static final String NAME_A_ZONE = "; set its key 'time-zone' to the name of a zone, such as Europe/Berlin";
+    private static final String WRONG_ZONE =
+            "reads local times in the wrong zone, and corrects them by their arrival" + NAME_A_ZONE;
+    private static final String TOO_MANY_CLOCKS = "cannot correct the local times of all entities" + NAME_A_ZONE;
+    private static final String TOO_MANY_LISTS = "cannot keep the order of all lists whose clocks are fast; set the"
+            + " clocks of the devices, or spread the devices over more edges";
 
-    /** @param value one of {@link #VALUES}, or {@link #TIME_ZONE}; null for the items that were left out */
+    /** @param value one of {@link #VALUES}, or the text of a problem with times; null for items that were left out */
     private record Key(String pattern, @Nullable String value) {}
 
     private record Latest(
@@ -69,8 +74,8 @@ public final class RuleProblems {
         String describe(@Nullable String value) {
             String problem = value == null
                     ? "has left out " + (count == 1 ? "1 item" : count + " items")
-                    : value.equals(TIME_ZONE)
-                            ? WRONG_ZONE
+                    : !VALUES.contains(value)
+                            ? value
                             : "finds no %s in its %s; check its key '%s'"
                                     .formatted(
                                             switch (value) {
@@ -169,7 +174,22 @@ public final class RuleProblems {
         long minutes = Duration.ofMillis(error).abs().toMinutes();
         String reason = "its time is " + minutes / 60 + (minutes % 60 == 0 ? "" : ".5") + " h "
                 + (error < 0 ? "behind" : "ahead");
-        addMiss(new Key(rule.pattern(), TIME_ZONE), topic, client, /* index= */ null, reason);
+        addMiss(new Key(rule.pattern(), WRONG_ZONE), topic, client, /* index= */ null, reason);
+    }
+
+    /** Records that the edge has no room for the clock of a message with a local time. */
+    public void noteTooManyClocks(PublishRule.Match rule) {
+        note(rule, TOO_MANY_CLOCKS, "an edge follows at most " + ZoneErrors.MAX_CLOCKS + " clocks");
+    }
+
+    /** Records that the edge has forgotten the last list of a fast clock, to make room for this list. */
+    public void noteTooManyLists(PublishRule.Match rule) {
+        note(rule, TOO_MANY_LISTS, "an edge remembers the lists of at most " + FastClocks.MAX_ENTITIES + " entities");
+    }
+
+    private void note(PublishRule.Match rule, String problem, String reason) {
+        DeviceMessage message = rule.message();
+        addMiss(new Key(rule.pattern(), problem), message.topic(), message.client(), /* index= */ null, reason);
     }
 
     /** A message with a geofence needs its location even without an entity. */

@@ -93,7 +93,7 @@ public final class SimulatedPublishing implements AutoCloseable {
                 entity -> true);
         reader = new PublicationReader(config, Clock.systemUTC(), metrics, security, publishing, devices);
         refusals = new Refusals(metrics, security.refusals());
-        derived = new DerivedPublications(config.names(), devices.problems(), refusals, metrics);
+        derived = new DerivedPublications(config.names(), devices, refusals, metrics);
     }
 
     /** Returns the intake of a new connection of MQTT 5. */

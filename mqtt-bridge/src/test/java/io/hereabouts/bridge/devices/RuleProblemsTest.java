@@ -128,6 +128,20 @@ class RuleProblemsTest {
     }
 
     @Test
+    void shouldNameTheLimitsOfClocksAndLists() throws Exception {
+        var message = new DeviceMessage("gps", UTF_8.encode("{}"), "c", "", now.toEpochMilli());
+        PublishRule.Match rule =
+                Objects.requireNonNull(PublishRule.parse(LOCATED).match(message));
+
+        problems.noteTooManyClocks(rule);
+        problems.noteTooManyLists(rule);
+
+        assertThat(problems.list())
+                .anyMatch(each -> each.text().contains("at most 100000 clocks"))
+                .anyMatch(each -> each.text().contains("at most 50000 entities"));
+    }
+
+    @Test
     void shouldJudgeChangedRulesAnew() throws Exception {
         PublishRule rule = PublishRule.parse("{topic: gps, entity: '{/id}'}");
         receive(rule, "{'id': 7}");

@@ -7,6 +7,8 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,8 @@ public final class FastClocks {
     /** For this long after a current list has shown a lead, it also applies to delayed lists. */
     private static final long MAX_LEAD_AGE = Duration.ofDays(1).toMillis();
 
-    private static final int MAX_ENTITIES = 50_000;
+    /** The number of entities whose last lists are remembered. */
+    public static final int MAX_ENTITIES = 50_000;
 
     /** The newest item of a list, with the time that it has reported, and the time that it was given. */
     private record End(long reported, long corrected) {}
@@ -40,8 +43,27 @@ public final class FastClocks {
     /** How a list was corrected: by the lead of its clock, but not to before the end of the previous list. */
     private record Correction(Lead lead, @Nullable End previous, End end) {}
 
-    private final Cache<Long, Correction> lastLists =
-            CacheBuilder.newBuilder().maximumSize(MAX_ENTITIES).build();
+    private final Consumer<PublishRule.Match> onFull;
+    private final AtomicBoolean hasLostLead = new AtomicBoolean();
+    private final Cache<Long, Correction> lastLists = CacheBuilder.newBuilder()
+            .maximumSize(MAX_ENTITIES)
+            .<Long, Correction>removalListener(removal -> {
+                Correction lost = removal.getValue();
+                if (removal.wasEvicted() && lost != null && lost.lead.millis != 0) {
+                    hasLostLead.set(true);
+                }
+            })
+            .build();
+
+    /** Creates an instance that does not report its limit. */
+    public FastClocks() {
+        this(rule -> {});
+    }
+
+    /** @param onFull is told a list for which the lead of another entity's clock has been forgotten */
+    public FastClocks(Consumer<PublishRule.Match> onFull) {
+        this.onFull = onFull;
+    }
 
     /**
      * Returns the publications of a message that is not replayed, with corrected times.
@@ -53,13 +75,17 @@ public final class FastClocks {
             return list;
         }
         long now = rule.arrival();
-        return list.mapEntities((entity, items) -> {
+        Derivation corrected = list.mapEntities((entity, items) -> {
             boolean isOrdinary =
                     items.size() == 1 && items.getFirst().metadata().time().orElse(now) <= now;
             return isOrdinary || items.stream().allMatch(isForbidden)
                     ? items
                     : correct(rule.clockOf(entity), items, now);
         });
+        if (hasLostLead.compareAndSet(true, false)) {
+            onFull.accept(rule);
+        }
+        return corrected;
     }
 
     private List<Derived> correct(long clock, List<Derived> items, long now) {

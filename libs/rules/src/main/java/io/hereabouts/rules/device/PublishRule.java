@@ -94,6 +94,10 @@ public final class PublishRule {
             return topic.toString();
         }
 
+        public DeviceMessage message() {
+            return message;
+        }
+
         /** Returns when the message was received, in milliseconds since 1970. */
         public long arrival() {
             return message.arrival();

@@ -7,6 +7,7 @@ import io.hereabouts.rules.device.Derivation.Derived;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,8 @@ public final class ZoneErrors {
     /** Many devices report whole seconds. */
     private static final long RESOLUTION = 1_000;
 
-    /** Further entities get the error of their rule while their messages are current. */
-    private static final int MAX_CLOCKS = 100_000;
+    /** The number of entities whose clocks are remembered. Further entities can only get the error of their rule. */
+    public static final int MAX_CLOCKS = 100_000;
 
     private static final Duration MAX_IDLE = Duration.ofDays(7);
 
@@ -80,6 +81,18 @@ public final class ZoneErrors {
     private final Cache<String, Long> ofRules =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
 
+    private final Consumer<PublishRule.Match> onFull;
+
+    /** Creates an instance that does not report its limit. */
+    public ZoneErrors() {
+        this(rule -> {});
+    }
+
+    /** @param onFull is told a message whose clock may need an error of its own, and finds no room */
+    public ZoneErrors(Consumer<PublishRule.Match> onFull) {
+        this.onFull = onFull;
+    }
+
     /**
      * Returns what a rule has read from an authorized message that is not replayed, with corrected times.
      *
@@ -123,12 +136,15 @@ public final class ZoneErrors {
         long key = rule.clockOf(entity);
         DeviceClock last = Objects.requireNonNullElse(clocks.getIfPresent(key), DeviceClock.NEW);
         DeviceClock clock = last.after(time, now, seen);
-        // Evicting would lose each clock before its second message, because devices report in turn.
-        if (!clock.equals(last) && (!last.equals(DeviceClock.NEW) || clocks.size() < MAX_CLOCKS)) {
-            clocks.put(key, clock);
-        }
         Long known = clock.known();
         Long ofRule = ofRules.getIfPresent(rule.clocks());
+        // Evicting would lose each clock before its second message, because devices report in turn.
+        boolean hasRoom = !last.equals(DeviceClock.NEW) || clocks.size() < MAX_CLOCKS;
+        if (hasRoom && !clock.equals(last)) {
+            clocks.put(key, clock);
+        } else if (!hasRoom && seen.isPresent() && seen.getAsLong() != Objects.requireNonNullElse(ofRule, 0L)) {
+            onFull.accept(rule);
+        }
         if (known != null && !known.equals(ofRule) && seen.equals(OptionalLong.of(known))) {
             ofRules.put(rule.clocks(), known);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.rules.device.Derivation.Derived;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,8 @@ class FastClocksTest {
     private static final String RULE = """
             {topic: in, each: payload, to: out, entity: van, time: item.t, location: {lon: item.x, lat: item.x}}""";
 
-    private final FastClocks clocks = new FastClocks();
+    private final List<PublishRule.Match> withoutRoom = new ArrayList<>();
+    private final FastClocks clocks = new FastClocks(withoutRoom::add);
     private boolean isForbidden;
     private boolean isArrivalReliable = true;
 
@@ -99,6 +101,28 @@ class FastClocksTest {
         isForbidden = false;
 
         assertThat(send(10, 60, 120)).containsExactly(-50.0, 10.0);
+    }
+
+    @Test
+    void shouldReportItsLimitOnlyWhenItForgetsAFastClock() throws Exception {
+        sendForManyEntities(0);
+        assertThat(withoutRoom).isEmpty();
+
+        send(0, 60, 120);
+        sendForManyEntities(0.5);
+
+        assertThat(withoutRoom).hasSize(1);
+    }
+
+    /** Sends a list with a right clock for more entities than are remembered. */
+    private void sendForManyEntities(double time) throws Exception {
+        PublishRule rule = PublishRule.parse("{topic: '{id}', each: payload, to: out, entity: '{id}', time: item}");
+        String list = "[%d, %d]".formatted(millis(time - 1), millis(time));
+        for (int entity = 0; entity < FastClocks.MAX_ENTITIES * 1.2; entity++) {
+            PublishRule.Match match = Objects.requireNonNull(
+                    rule.match(new DeviceMessage(time + "-" + entity, UTF_8.encode(list), "c", "", millis(time))));
+            clocks.correct(match, match.derive(), item -> false);
+        }
     }
 
     /** Returns the corrected times of a list, which must also be those of its fixes. */

@@ -20,7 +20,8 @@ class ZoneErrorsTest {
     private static final long HOUR = 3_600;
     private static final long AUSTIN = -6 * HOUR;
 
-    private final ZoneErrors errors = new ZoneErrors();
+    private final List<PublishRule.Match> withoutRoom = new ArrayList<>();
+    private final ZoneErrors errors = new ZoneErrors(withoutRoom::add);
     private final List<Long> reported = new ArrayList<>();
     private String keys = "time: /t";
 
@@ -117,6 +118,21 @@ class ZoneErrorsTest {
         }
 
         assertThat(times).containsExactly(AUSTIN, AUSTIN + 30, AUSTIN + 60, 90L);
+    }
+
+    @Test
+    void shouldReportItsLimitOnlyForAClockThatNeedsAnErrorOfItsOwn() throws Exception {
+        send("a", 0, AUSTIN);
+        PublishRule.Match rule = match(30, AUSTIN + 30);
+        errors.correct(rule, "a", rule.metadata(), error -> {});
+        for (int entity = 0; entity < ZoneErrors.MAX_CLOCKS + 10; entity++) {
+            errors.correct(rule, "bus/" + entity, rule.metadata(), error -> {});
+        }
+        assertThat(withoutRoom).isEmpty();
+
+        send("in Denver", 60, AUSTIN - HOUR + 60);
+
+        assertThat(withoutRoom).hasSize(1);
     }
 
     private long send(String entity, long arrival, long local) throws Exception {
