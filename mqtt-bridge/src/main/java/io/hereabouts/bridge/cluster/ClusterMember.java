@@ -173,12 +173,20 @@ public final class ClusterMember {
         return GenerationChange.follow(lifecycle, config, loop, lease, known, writer, interests);
     }
 
-    /** Keeps the lease up to date with the version of the rules that the edge uses. */
+    /**
+     * Keeps the lease up to date with the version of the rules that the edge uses, and shares with the other edges in
+     * which zones the rules' local times are.
+     */
     public void reportRules(Devices devices) {
         Runnable report =
                 () -> lease.usesRules(devices.version(), devices.refusal().orElse(""));
         loop.execute(report);
         loop.every(EdgeLoop.TICK, report);
+        Runnable share = () -> devices.zoneErrors()
+                .exchange(watch.zoneErrors(), devices.current())
+                .ifPresent(lease::storeZoneErrors);
+        loop.execute(share);
+        loop.every(config.tuning().heartbeat(), share);
     }
 
     /** Publishes the {@code host:port} of the edge's HTTP endpoint in its lease. Thread-safe. */

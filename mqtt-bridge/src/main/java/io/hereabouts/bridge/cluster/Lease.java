@@ -2,14 +2,18 @@ package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.lease.EdgeRegistry;
 import io.hereabouts.schemas.avro.EdgeLease;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.record.Framing;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +98,14 @@ final class Lease {
             rulesVersion = version;
             rulesRefusal = brief;
             renew();
+        }
+    }
+
+    /** Writes the {@link EdgeRegistry#zoneErrors} beside the lease, because they must outlast it. */
+    void storeZoneErrors(Map<String, Long> errors) {
+        if (!lost) {
+            byte[] json = JsonMappers.PLAIN.valueToTree(errors).toString().getBytes(StandardCharsets.UTF_8);
+            edges.put(/* partition= */ 0, EdgeRegistry.zoneErrorsKey(), json, /* user= */ null, () -> {});
         }
     }
 

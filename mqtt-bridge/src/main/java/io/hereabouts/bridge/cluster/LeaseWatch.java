@@ -42,6 +42,8 @@ final class LeaseWatch implements AutoCloseable {
     /** True once the watch is closed or has reported a loss. Later records are ignored. */
     private volatile boolean done;
 
+    private volatile Map<String, Long> zoneErrors;
+
     public enum Loss {
         /** Another process has taken over the lease. */
         SUPERSEDED,
@@ -57,7 +59,11 @@ final class LeaseWatch implements AutoCloseable {
         this.previousRun = previousRun;
         this.onPing = onPing;
         this.lost = lost;
-        this.follower = log.follower(() -> log.read(this::read));
+        this.zoneErrors = log.registry().zoneErrors();
+        this.follower = log.follower(() -> {
+            log.read(this::read);
+            zoneErrors = log.registry().zoneErrors();
+        });
     }
 
     /**
@@ -79,6 +85,11 @@ final class LeaseWatch implements AutoCloseable {
 
     HealthCheck health() {
         return follower;
+    }
+
+    /** See {@link EdgeRegistry#zoneErrors}. Thread-safe. */
+    Map<String, Long> zoneErrors() {
+        return zoneErrors;
     }
 
     private void read(EdgeEvent event) {

@@ -222,12 +222,8 @@ class AgreementSimulationTest implements Agreement.Api {
             passUntil(fix.time());
             LocalDateTime local = LocalDateTime.ofEpochSecond(fix.time(), 0, ZoneOffset.ofHours(-6));
             PublishRule.Match rule = match("[" + itemOf(fix, local) + "]");
-            Derivation corrected = errors.correct(rule, rule.derive(), item -> false, error -> {});
-            // Nothing tells the first message from an old one, so it is left out of the comparison.
-            if (fix.time() > start) {
-                publish(corrected);
-                model.add(fix, fix.time());
-            }
+            publish(errors.correct(rule, rule.derive(), item -> false, error -> {}));
+            model.add(fix, fix.time());
         }
         catchUp(start + 2L * Town.ROUND - 2);
 

@@ -1,6 +1,7 @@
 package io.hereabouts.rules.device;
 
 import com.google.common.hash.Hashing;
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.StrictObject;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class PublishRule {
         List<String> wildcards = pattern.map(TopicPattern::variables)
                 .orElseGet(() -> TopicPattern.namesIn(written.text("topic").orElse("")));
         this.mapping = new Mapping(written, Set.of("topic", CLIENT, USER, "arrival"), wildcards, MappingLimits.MESSAGE);
-        this.clocks = topic + "\0" + mapping.zones();
+        this.clocks = Sha256.shortHex(topic + "\0" + mapping.zones());
         this.locatesClient = written.flag("locates-client");
         this.hasLocation = written.has("location");
         this.hasFields = written.has("fields");
@@ -58,6 +59,11 @@ public final class PublishRule {
     String shape() {
         String unbound = "\\{(?!(" + CLIENT + "|" + USER + ")[.}])[\\w-]+";
         return topic.toString().replaceAll(unbound + "\\.\\.\\.}", "{...}").replaceAll(unbound + "}", "+");
+    }
+
+    /** Returns a hash that names the clocks of this rule. What is known about them ends if its zone changes. */
+    String clocks() {
+        return clocks;
     }
 
     /** Tests the topic pattern, without reading the payload. Returns null if the rule does not match the message. */
@@ -108,7 +114,7 @@ public final class PublishRule {
             return message.isArrivalReliable();
         }
 
-        /** Returns a text that names the clocks of this rule. What is known about them ends if its zone changes. */
+        /** See {@link PublishRule#clocks}. */
         String clocks() {
             return clocks;
         }

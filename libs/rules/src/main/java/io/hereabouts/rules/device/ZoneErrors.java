@@ -5,17 +5,26 @@ import com.google.common.cache.CacheBuilder;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.rules.device.Derivation.Derived;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Corrects the live local times that a publish rule reads in the wrong zone. The <em>error</em> of an entity's clock is
  * a number of half hours by which its times steadily differ from their arrival. A buffer passes such differences too,
  * but its times advance faster than its arrivals.
+ *
+ * <p>Until an entity has shown its error, it gets that of its rule, which the edges {@linkplain #exchange store}. While
+ * nothing is known about a rule, an entity's first message is taken to be current. The first message that cannot be
+ * current ends these guesses for good, so they are not made after a restart, when many devices upload their buffers.
  *
  * <p>Only rules without a named zone are concerned, and other messages cost no lookup. Times and errors are
  * milliseconds. Thread-safe.
@@ -29,6 +38,15 @@ public final class ZoneErrors {
 
     /** How long another error must be steady to replace it, as when daylight saving time ends. */
     private static final long STEADY_TO_CHANGE = 60_000;
+
+    /** How far a first time in the past may be from a half hour. One in 60 buffers begins so near to one. */
+    private static final long GUESS_TOLERANCE = 15_000;
+
+    /** How long the entities of a rule must agree after they have shown different errors. */
+    private static final long AGREEMENT = Duration.ofHours(1).toMillis();
+
+    /** The stored error of a rule whose entities have no common error. */
+    private static final long UNKNOWN = Long.MIN_VALUE;
 
     /** Many devices report whole seconds. */
     private static final long RESOLUTION = 1_000;
@@ -52,34 +70,92 @@ public final class ZoneErrors {
      *
      * @param known the error that has last been steady, which may be 0; null if there is none yet
      * @param run the messages that have another error; null if the last message has none
+     * @param isFirstRun whether the entity has sent nothing before the run
      */
     private record DeviceClock(
-            @Nullable Long known, @Nullable Run run) {
+            @Nullable Long known, @Nullable Run run, boolean isFirstRun) {
 
-        static final DeviceClock NEW = new DeviceClock(null, null);
+        static final DeviceClock NEW = new DeviceClock(null, null, true);
 
         DeviceClock after(long time, long now, OptionalLong error) {
             if (error.isEmpty() || (known != null && known == error.getAsLong())) {
-                return new DeviceClock(known, null);
+                return new DeviceClock(known, null, false);
             }
             if (run != null && run.error == error.getAsLong()) {
                 if (now - run.arrival < (known == null ? STEADY : STEADY_TO_CHANGE)) {
                     return this;
                 }
                 if (run.isSteadyUntil(time, now)) {
-                    return new DeviceClock(run.error, null);
+                    return new DeviceClock(run.error, null, false);
                 }
             }
-            return new DeviceClock(known, new Run(error.getAsLong(), time, now));
+            return new DeviceClock(known, new Run(error.getAsLong(), time, now), equals(NEW));
+        }
+
+        /**
+         * Returns whether a buffered time can have the error of other entities. It cannot if it would lie in the
+         * future, or if the entity's first messages are current without a correction.
+         */
+        boolean fits(long error, OptionalLong seen, long time, long now) {
+            boolean needsNone = isFirstRun && seen.equals(OptionalLong.of(0));
+            return !needsNone && !MessageTime.isAhead(time - error, now);
+        }
+
+        /** Returns the error with which all messages of the entity so far are current, if there is one. */
+        OptionalLong guess(long time, long now) {
+            return isFirstRun
+                            && run != null
+                            && run.isSteadyUntil(time, now)
+                            && (run.error >= 0 || Math.abs(time - run.error - now) <= GUESS_TOLERANCE)
+                    ? OptionalLong.of(run.error)
+                    : OptionalLong.empty();
+        }
+    }
+
+    /**
+     * What is known about the clocks of one rule.
+     *
+     * @param error the error that an entity has last shown steadily; null if none has
+     * @param differedAt when two entities have last shown different errors; 0 if they agree
+     */
+    private record RuleClocks(@Nullable Long error, long differedAt) {
+
+        static final RuleClocks WITHOUT_ERROR = new RuleClocks(null, 0);
+
+        static RuleClocks of(long stored) {
+            return stored == UNKNOWN ? new RuleClocks(null, Long.MAX_VALUE) : new RuleClocks(stored, 0);
+        }
+
+        RuleClocks after(long steady, long now) {
+            if (error != null && error != steady) {
+                return new RuleClocks(steady, now);
+            }
+            return new RuleClocks(steady, now - differedAt > AGREEMENT ? 0 : Math.min(differedAt, now));
+        }
+
+        long toStored() {
+            return error == null || differedAt != 0 ? UNKNOWN : error;
+        }
+
+        /** Returns the error for an entity without its own. A buffered time needs the agreement of all entities. */
+        long errorFor(DeviceClock clock, OptionalLong seen, long time, long now) {
+            return error != null
+                            && (seen.equals(OptionalLong.of(error))
+                                    || (differedAt == 0 && clock.fits(error, seen, time, now)))
+                    ? error
+                    : 0;
         }
     }
 
     private final Cache<Long, DeviceClock> clocks =
             CacheBuilder.newBuilder().expireAfterAccess(MAX_IDLE).build();
 
-    /** For each rule, the error that an entity has last shown steadily. Most fleets are in one zone. */
-    private final Cache<String, Long> ofRules =
+    /** Most fleets are in one zone. */
+    private final Cache<String, RuleClocks> ofRules =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
+
+    /** The entries of {@link #ofRules} that have changed since the last {@link #exchange}. */
+    private final Map<String, Long> unstored = new ConcurrentHashMap<>();
 
     private final Consumer<PublishRule.Match> onFull;
 
@@ -126,6 +202,27 @@ public final class ZoneErrors {
         });
     }
 
+    /**
+     * Adopts the errors of rules that other edges and earlier runs have stored, and adds those found here.
+     *
+     * @param stored the error of each rule, by a hash of its topic pattern and its zone. {@link Long#MIN_VALUE} means
+     *     that the entities of the rule have no common error.
+     * @return the errors to store, without those of former rules; empty if the stored ones are up to date
+     */
+    public Optional<Map<String, Long>> exchange(Map<String, Long> stored, DeviceRules rules) {
+        Map<String, Long> merged = new HashMap<>(stored);
+        for (String rule : unstored.keySet()) {
+            merged.put(rule, Objects.requireNonNull(unstored.remove(rule)));
+        }
+        merged.forEach((rule, error) -> ofRules.asMap().putIfAbsent(rule, RuleClocks.of(error)));
+        if (merged.equals(stored)) {
+            return Optional.empty();
+        }
+        merged.keySet()
+                .retainAll(rules.publish().stream().map(PublishRule::clocks).collect(Collectors.toSet()));
+        return Optional.of(merged);
+    }
+
     private long errorOf(PublishRule.Match rule, String entity, OptionalLong inDoubt, LongConsumer onError) {
         if (inDoubt.isEmpty() || !rule.isArrivalReliable()) {
             return 0;
@@ -137,21 +234,46 @@ public final class ZoneErrors {
         DeviceClock last = Objects.requireNonNullElse(clocks.getIfPresent(key), DeviceClock.NEW);
         DeviceClock clock = last.after(time, now, seen);
         Long known = clock.known();
-        Long ofRule = ofRules.getIfPresent(rule.clocks());
+        RuleClocks ofRule = ofRules.getIfPresent(rule.clocks());
         // Evicting would lose each clock before its second message, because devices report in turn.
         boolean hasRoom = !last.equals(DeviceClock.NEW) || clocks.size() < MAX_CLOCKS;
         if (hasRoom && !clock.equals(last)) {
             clocks.put(key, clock);
-        } else if (!hasRoom && seen.isPresent() && seen.getAsLong() != Objects.requireNonNullElse(ofRule, 0L)) {
+        }
+        long error;
+        if (known != null) {
+            error = known;
+            if (seen.equals(OptionalLong.of(known))) {
+                update(
+                        rule,
+                        ofRule,
+                        Objects.requireNonNullElse(ofRule, RuleClocks.WITHOUT_ERROR)
+                                .after(known, now));
+            }
+        } else if (ofRule != null) {
+            error = ofRule.errorFor(clock, seen, time, now);
+        } else {
+            OptionalLong guess = hasRoom ? clock.guess(time, now) : OptionalLong.empty();
+            error = guess.orElse(0);
+            if (guess.isEmpty()) {
+                update(rule, null, RuleClocks.WITHOUT_ERROR);
+            }
+        }
+        if (!hasRoom && seen.orElse(error) != error) {
             onFull.accept(rule);
         }
-        if (known != null && !known.equals(ofRule) && seen.equals(OptionalLong.of(known))) {
-            ofRules.put(rule.clocks(), known);
-        }
-        long error = known != null ? known : ofRule != null && seen.equals(OptionalLong.of(ofRule)) ? ofRule : 0;
         if (error != 0) {
             onError.accept(error);
         }
         return error;
+    }
+
+    private void update(PublishRule.Match rule, @Nullable RuleClocks before, RuleClocks after) {
+        if (!after.equals(before)) {
+            ofRules.put(rule.clocks(), after);
+            if (before == null || before.toStored() != after.toStored()) {
+                unstored.put(rule.clocks(), after.toStored());
+            }
+        }
     }
 }

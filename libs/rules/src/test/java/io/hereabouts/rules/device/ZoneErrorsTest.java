@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,18 +22,18 @@ class ZoneErrorsTest {
     private static final long AUSTIN = -6 * HOUR;
 
     private final List<PublishRule.Match> withoutRoom = new ArrayList<>();
-    private final ZoneErrors errors = new ZoneErrors(withoutRoom::add);
+    private ZoneErrors errors = new ZoneErrors(withoutRoom::add);
     private final List<Long> reported = new ArrayList<>();
     private String keys = "time: /t";
 
     @ParameterizedTest
     @ValueSource(longs = {AUSTIN, 11 * HOUR / 2})
     void shouldCorrectASteadyErrorAndThenAlsoABuffer(long offset) throws Exception {
-        assertThat(send("a", 1, offset)).isEqualTo(offset);
+        assertThat(send("a", 1, offset)).isZero();
         assertThat(send("a", 32, offset + 30)).isEqualTo(30);
         assertThat(send("a", 4_000, offset + 400)).isEqualTo(400);
 
-        assertThat(reported).containsExactly(offset * 1_000, offset * 1_000);
+        assertThat(reported).containsExactly(offset * 1_000, offset * 1_000, offset * 1_000);
     }
 
     @Test
@@ -45,15 +46,56 @@ class ZoneErrorsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {AUSTIN, 0, HOUR})
+    void shouldDateTheFirstMessagesAfterARestartByTheStoredErrorOfTheirRule(long offset) throws Exception {
+        send("a", 0, offset);
+        send("a", 30, offset + 30);
+        DeviceRules rules = new DeviceRules(List.of(rule()), Map.of());
+        Map<String, Long> stored =
+                errors.exchange(Map.of("a former rule", 1L), rules).orElseThrow();
+        assertThat(stored).hasSize(1);
+
+        errors = new ZoneErrors();
+        assertThat(errors.exchange(stored, rules)).isEmpty();
+
+        assertThat(send("live", HOUR, offset + HOUR)).isEqualTo(HOUR);
+        for (long time = -HOUR; time < HOUR; time += 60) {
+            assertThat(send("buffered", HOUR, offset + time)).isEqualTo(time);
+        }
+    }
+
+    @Test
+    void shouldLeaveADelayedTimeAloneWhileTheEntitiesOfItsRuleDisagree() throws Exception {
+        for (long arrival = 0; arrival < 2 * HOUR; arrival += 30) {
+            send("in London", arrival, arrival);
+            send("in Berlin", arrival, HOUR + arrival);
+            assertThat(send("delayed", arrival + 1, arrival - 900)).isEqualTo(arrival - 900);
+        }
+    }
+
+    @Test
+    void shouldNotGuessAgainForARuleOfLoggersEvenAfterARestart() throws Exception {
+        send("a", 0, -600);
+        DeviceRules rules = new DeviceRules(List.of(rule()), Map.of());
+        Map<String, Long> stored = errors.exchange(Map.of(), rules).orElseThrow();
+        errors = new ZoneErrors();
+        errors.exchange(stored, rules);
+
+        assertThat(send("b", HOUR, 0)).isZero();
+    }
+
+    /** A new rule takes its very first message to be current if that is within seconds of a half hour. */
+    @ParameterizedTest
     @ValueSource(ints = {2, 10, 1_000})
     void shouldNotMistakeABufferForAnError(int speed) throws Exception {
-        for (long time = 0; time < 2 * HOUR; time += 10) {
+        for (long time = 60; time < 2 * HOUR; time += 10) {
             assertThat(send("a", 2 * HOUR + time / speed, time)).isEqualTo(time);
         }
     }
 
     @Test
     void shouldNotMistakeARepeatedReadingOrAnotherDelayForAnError() throws Exception {
+        send("parked", -30, -HOUR);
         for (long arrival = 0; arrival < HOUR; arrival += 30) {
             assertThat(send("parked", arrival, -HOUR)).isEqualTo(-HOUR);
             assertThat(send("delayed", arrival, arrival - 900)).isEqualTo(arrival - 900);
@@ -117,7 +159,7 @@ class ZoneErrorsTest {
             times.add(secondsOf(derived.publications().getFirst().metadata()));
         }
 
-        assertThat(times).containsExactly(AUSTIN, AUSTIN + 30, AUSTIN + 60, 90L);
+        assertThat(times).containsExactly(AUSTIN, AUSTIN + 30, 60L, 90L);
     }
 
     @Test
@@ -147,8 +189,12 @@ class ZoneErrorsTest {
     private PublishRule.Match match(long arrival, long local) throws Exception {
         String payload = "{\"x\": 1, \"utc\": %d, \"t\": \"%s\"}"
                 .formatted(START + arrival, LocalDateTime.ofEpochSecond(START + local, 0, ZoneOffset.UTC));
-        return Objects.requireNonNull(PublishRule.parse("{topic: in, " + keys + "}")
-                .match(new DeviceMessage("in", UTF_8.encode(payload), "c", "", (START + arrival) * 1_000)));
+        return Objects.requireNonNull(
+                rule().match(new DeviceMessage("in", UTF_8.encode(payload), "c", "", (START + arrival) * 1_000)));
+    }
+
+    private PublishRule rule() throws Exception {
+        return PublishRule.parse("{topic: in, " + keys + "}");
     }
 
     private static long secondsOf(Metadata read) {

@@ -5,10 +5,12 @@ import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.avro.UptimeCheckpoint;
 import io.hereabouts.schemas.avro.UptimePeriod;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.record.UnknownSchemaException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -71,18 +73,20 @@ public final class EdgeRegistry {
     public record Removal(RemovalPhase phase, String host, long offset, long appendedAt) {}
 
     private static final String UPTIME_KEY = "u|";
+    private static final String ZONE_ERRORS_KEY = "z|";
 
     private final Map<EdgeId, Lease> leases = new HashMap<>();
     private final Map<EdgeId, Removal> removals = new HashMap<>();
     private List<UptimePeriod> uptime = List.of();
+    private Map<String, Long> zoneErrors = Map.of();
     private long end;
     private long now;
 
     /**
      * Applies the next record of the Kafka topic {@code edges}.
      *
-     * @return the event that the record represents; empty if the record is a probe (a test write) or a checkpoint of
-     *     the uptime, or cannot be decoded
+     * @return the event that the record represents; empty if the record is a probe (a test write), concerns no
+     *     single edge, or cannot be decoded
      */
     public Optional<EdgeEvent> read(long offset, long appendedAt, byte[] key, byte @Nullable [] value) {
         end = offset + 1;
@@ -98,6 +102,14 @@ public final class EdgeRegistry {
                         : Framing.decode(value, UptimeCheckpoint.class).getPeriods();
                 return Optional.empty();
             }
+            if (text.equals(ZONE_ERRORS_KEY)) {
+                Map<String, Long> errors = new HashMap<>();
+                if (value != null) {
+                    JsonMappers.PLAIN.readTree(value).forEachEntry((rule, error) -> errors.put(rule, error.asLong()));
+                }
+                zoneErrors = Map.copyOf(errors);
+                return Optional.empty();
+            }
             if (text.startsWith("?|")) {
                 return Optional.of(new EdgeEvent(EdgeId.of(text.substring(2)), EdgeEvent.Kind.PING));
             }
@@ -105,7 +117,7 @@ public final class EdgeRegistry {
                     text.startsWith("x|")
                             ? removal(EdgeId.of(text.substring(2)), offset, appendedAt, value)
                             : lease(EdgeId.of(text), offset, appendedAt, value));
-        } catch (IllegalArgumentException | UndecodableException e) {
+        } catch (IllegalArgumentException | IOException | UndecodableException e) {
             // The record is invalid, or is a removal or an uptime that only its own release can continue.
             return Optional.empty();
         }
@@ -178,6 +190,16 @@ public final class EdgeRegistry {
     /** Returns the periods of the last {@link UptimeCheckpoint}, in ascending order; empty if there is none. */
     public List<UptimePeriod> uptime() {
         return uptime;
+    }
+
+    /** Returns the key under which edges write the {@link #zoneErrors}, as a JSON object. */
+    public static byte[] zoneErrorsKey() {
+        return ZONE_ERRORS_KEY.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the milliseconds by which the local times of each publish rule are ahead, by a hash of the rule. */
+    public Map<String, Long> zoneErrors() {
+        return zoneErrors;
     }
 
     /** Returns a snapshot of the leases of all edges. */
