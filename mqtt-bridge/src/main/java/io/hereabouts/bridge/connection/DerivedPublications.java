@@ -64,7 +64,7 @@ final class DerivedPublications {
      * exceeded its quota, the result is one record that disconnects the client.
      *
      * @throws RefusedException if every derived publication is forbidden, and the client can be told so. Otherwise the
-     *     client would get a success code although nothing was derived.
+     *     client would get a success code although nothing was derived. Also if a replayed time needs a zone.
      */
     List<PreparedRecord> prepare(
             Client client,
@@ -97,6 +97,9 @@ final class DerivedPublications {
                     isForbidden,
                     error -> problems.noteWrongZone(rule, message.topic(), client.id(), error));
             derivation = rule.splits() ? fastClocks.correct(rule, derivation, isForbidden) : derivation;
+        } else if (derivation.publications().stream()
+                .anyMatch(one -> rule.lacksZoneFor(one.metadata()) && !isForbidden.test(one))) {
+            throw problems.refuseReplay(rule);
         }
         List<Derived> all = derivation.publications();
         Supplier<Boolean> isInOriginal =

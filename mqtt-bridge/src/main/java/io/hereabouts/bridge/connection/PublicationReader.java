@@ -154,18 +154,25 @@ final class PublicationReader {
     }
 
     /** Corrects a local time that the rule reads in the wrong zone. Only an authorized message may set a clock. */
-    private Authorized withoutZoneError(Authorized authorized, PublishRule.Match rule) {
+    private Authorized withoutZoneError(Authorized authorized, PublishRule.Match rule) throws RefusedException {
         Metadata read = authorized.ofRule();
         Client client = authorized.client();
         ApplicationMessage message = authorized.message();
-        if (!read.zoneDoubts().exist() || authorized.isReplayed() || isSent(message, "time")) {
+        if (!read.zoneDoubts().exist() || isSent(message, "time")) {
             return authorized;
         }
-        Metadata corrected = devices.zoneErrors().correct(
-                rule,
-                authorized.key(),
-                read,
-                error -> devices.problems().noteWrongZone(rule, message.topic(), client.id(), error));
+        if (authorized.isReplayed()) {
+            if (rule.lacksZoneFor(read)) {
+                throw devices.problems().refuseReplay(rule);
+            }
+            return authorized;
+        }
+        Metadata corrected = devices.zoneErrors()
+                .correct(
+                        rule,
+                        authorized.key(),
+                        read,
+                        error -> devices.problems().noteWrongZone(rule, message.topic(), client.id(), error));
         return new Authorized(
                 client, message, authorized.key(), corrected, /* isReplayed= */ false, authorized.scope());
     }

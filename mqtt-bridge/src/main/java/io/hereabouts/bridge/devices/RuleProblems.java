@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.devices;
 
+import io.hereabouts.bridge.publish.RefusedException;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.FastClocks;
@@ -50,6 +51,7 @@ public final class RuleProblems {
     private static final String NAME_A_ZONE = "; set its key 'time-zone' to the name of a zone, such as Europe/Berlin";
     private static final String WRONG_ZONE =
             "reads local times in the wrong zone, and corrects them by their arrival" + NAME_A_ZONE;
+    private static final String REPLAY_WITHOUT_ZONE = "refuses replayed times without an offset" + NAME_A_ZONE;
     private static final String TOO_MANY_CLOCKS = "cannot correct the local times of all entities" + NAME_A_ZONE;
     private static final String TOO_MANY_LISTS = "cannot keep the order of all lists whose clocks are fast; set the"
             + " clocks of the devices, or spread the devices over more edges";
@@ -175,6 +177,12 @@ public final class RuleProblems {
         String reason = "its time is " + minutes / 60 + (minutes % 60 == 0 ? "" : ".5") + " h "
                 + (error < 0 ? "behind" : "ahead");
         addMiss(new Key(rule.pattern(), WRONG_ZONE), topic, client, /* index= */ null, reason);
+    }
+
+    /** Records that a replayed message has a local time for which its rule has no zone, and returns its refusal. */
+    public RefusedException refuseReplay(PublishRule.Match rule) {
+        note(rule, REPLAY_WITHOUT_ZONE, "the arrival of a replayed message does not show its zone");
+        return new RefusedException(RefusedException.Reason.EVENT_TIME, "the publish rule " + REPLAY_WITHOUT_ZONE);
     }
 
     /** Records that the edge has no room for the clock of a message with a local time. */

@@ -188,6 +188,20 @@ class DerivedPublicationsIT {
         });
     }
 
+    @Test
+    void shouldRefuseAReplayedLocalTimeIfItsRuleHasNoZone() {
+        MqttTestClient device = client();
+        String fix = "{\"id\": \"bike/old\", \"lon\": 13.4, \"lat\": 52.5, \"t\": \"2024-03-01T10:15:00%s\"}";
+
+        for (String levels : List.of("feed", "readings/local")) {
+            String payload = levels.equals("feed") ? "[" + fix + "]" : fix;
+            Mqtt5Publish local = MqttPackets.message(topic(levels), QOS_1, payload.formatted(""), "replayed", "true");
+
+            assertThat(device.publishAsync(local).join().reason()).contains("'time-zone'");
+            device.publish(topic(levels), QOS_1, payload.formatted("Z"), "replayed", "true");
+        }
+    }
+
     private static List<Instant> eventTimes(MqttTestClient subscriber) {
         return subscriber.received().stream()
                 .map(message ->

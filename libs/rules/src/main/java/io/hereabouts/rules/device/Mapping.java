@@ -224,6 +224,13 @@ public final class Mapping {
         return (time == null ? null : time.zone()) + " " + (fixTime == null ? null : fixTime.zone());
     }
 
+    /** Returns whether a time that is in doubt has been read as UTC only because the mapping has no zone for it. */
+    boolean lacksZone(Metadata.ZoneDoubts doubts) {
+        TimeRule ofFix = fixTime == null ? time : fixTime;
+        return (doubts.ofTime() && time != null && time.zone() == null)
+                || (doubts.ofFix() && ofFix != null && ofFix.zone() == null);
+    }
+
     boolean hasEntity() {
         return entity != null;
     }

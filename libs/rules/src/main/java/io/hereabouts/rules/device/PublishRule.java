@@ -114,6 +114,11 @@ public final class PublishRule {
             return message.isArrivalReliable();
         }
 
+        /** Returns whether the rule has read a time without an offset, and has no {@code time-zone} for it. */
+        public boolean lacksZoneFor(Metadata read) {
+            return mapping.lacksZone(read.zoneDoubts());
+        }
+
         /** See {@link PublishRule#clocks}. */
         String clocks() {
             return clocks;

@@ -44,18 +44,23 @@ record TimeRule(
 
     /**
      * Returns the time at which a message ends, in milliseconds since 1970, or empty if the message has no such value.
-     * If daylight saving time makes a local time ambiguous, the later instant applies.
+     * If daylight saving time makes a local time ambiguous, the later instant applies. A local time needs
+     * {@code time-zone}, because no arrival shows in which zone an end is.
      */
     OptionalLong end(Evaluation evaluation) throws MissingValueException {
         if (value.isEmpty(evaluation)) {
             return OptionalLong.empty();
         }
         TemporalAccessor time = parse(value.text(evaluation).strip());
-        Instant end = time instanceof LocalDateTime local
-                ? local.atZone(zoneOf(local, evaluation))
-                        .withLaterOffsetAtOverlap()
-                        .toInstant()
-                : (Instant) time;
+        if (!(time instanceof LocalDateTime local)) {
+            return OptionalLong.of(((Instant) time).toEpochMilli());
+        }
+        Instant end = local.atZone(zoneOf(local, evaluation))
+                .withLaterOffsetAtOverlap()
+                .toInstant();
+        if (zone == null) {
+            throw withoutZone(local);
+        }
         return OptionalLong.of(end.toEpochMilli());
     }
 
@@ -77,11 +82,12 @@ record TimeRule(
         if (zone != null) {
             return zone;
         }
-        return evaluation
-                .input
-                .defaultZone()
-                .orElseThrow(() -> new MissingValueException(local + " has no offset from UTC; add time-zone to the"
-                        + " mapping, such as Europe/Berlin or UTC"));
+        return evaluation.input.defaultZone().orElseThrow(() -> withoutZone(local));
+    }
+
+    private static MissingValueException withoutZone(LocalDateTime local) {
+        return new MissingValueException(
+                local + " has no offset from UTC; add time-zone to the mapping, such as Europe/Berlin or UTC");
     }
 
     private TemporalAccessor parse(String text) throws MissingValueException {

@@ -95,6 +95,14 @@ class DerivationTest {
         assertThat(derivation.problems()).map(Problem::key).containsExactly("expires", "geofence");
     }
 
+    @Test
+    void shouldAskForTheZoneOfAnEndWithoutAnOffset() throws Exception {
+        Derivation derivation = derive("to: out\nexpires: /end", "{\"end\": \"2030-01-01 12:00\"}");
+
+        assertThat(derivation.publications()).isEmpty();
+        assertThat(derivation.problems().getFirst().reason()).contains("add time-zone");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
