@@ -184,6 +184,19 @@ describe('recording.js', () => {
         book.status = null;
     });
 
+    it('should offer a rule only for the messages that report no position', () => {
+        session.permissions = { administer: true };
+        const text = (onlyPositions, hasData, more = {}) => {
+            const recording = { ...CURRENT, rules: [], positions: true, ...more };
+            return recordingNotices({ recording, hasData, onlyPositions, topics: ['fleet/7'] }, DAY).textContent;
+        };
+        assert.equal(text(true, true), '');
+        assert.equal(text(true, false), 'No positions or values were found.');
+        assert.match(text(true, true, { positions: false }), /^No longer recorded.*Record fleet\/#$/);
+        assert.match(text(false, false), /^Not recorded. Messages without a position.*Record fleet\/#$/);
+        assert.match(text(false, true, gap('00:00', '09:00')), /^Only positions.*Record fleet\/#Not recorded before/);
+    });
+
     it('should wait for a rule that is new to the recorder, and ignore a rule for other topics', async (test) => {
         session.permissions = { administer: true };
         const answers = {

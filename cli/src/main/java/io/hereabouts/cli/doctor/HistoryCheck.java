@@ -55,7 +55,8 @@ final class HistoryCheck {
         boolean isPostgis = wiring.settings().world().kind() == StackSettings.Kind.POSTGIS;
         String process = isPostgis ? "'hereabouts tracker'" : "'hereabouts console'";
         List<OffsetAndMetadata> commits = new ArrayList<>(groups.commits(current.eventRecorderGroup()));
-        if (hasRule) {
+        boolean recordsMessages = hasRule || wiring.recorder().keepPositionsDays() > 0;
+        if (recordsMessages) {
             commits.addAll(groups.commits(oldest.recorderGroup()));
         }
         if (commits.isEmpty()) {
@@ -63,8 +64,8 @@ final class HistoryCheck {
             return "no recorder has run yet; start " + process + " if you want history";
         }
         long events = groups.lag(current.eventRecorderGroup(), current.events());
-        long publications = hasRule ? groups.lag(oldest.recorderGroup(), oldest.publications()) : 0;
-        String lag = (hasRule ? "lag of " + publications + " in publications and " : "no history rule, lag of ")
+        long publications = recordsMessages ? groups.lag(oldest.recorderGroup(), oldest.publications()) : 0;
+        String lag = (recordsMessages ? "lag of " + publications + " in publications and " : "no history rule, lag of ")
                 + events + " in events";
         for (OffsetAndMetadata commit : commits) {
             if (!commit.metadata().isEmpty()) {
@@ -76,13 +77,13 @@ final class HistoryCheck {
         if (isPostgis && groups.members(current.eventRecorderGroup()).orElse(0) == 0) {
             return warning("no recorder is running, " + lag + "; start " + process);
         }
-        if (hasRule && !oldest.equals(current)) {
+        if (recordsMessages && !oldest.equals(current)) {
             return warning(lag + "; newer publications are not recorded until 'hereabouts topics expand --partitions "
                     + current.partitions() + "' has finished");
         }
         Instant due = Instant.now().minus(MAX_DELAY);
         boolean isBehind = groups.isBehind(current.eventRecorderGroup(), current.events(), due)
-                || (hasRule && groups.isBehind(oldest.recorderGroup(), oldest.publications(), due));
+                || (recordsMessages && groups.isBehind(oldest.recorderGroup(), oldest.publications(), due));
         return isBehind
                 ? warning("the recorder is stopped or more than " + MAX_DELAY.toSeconds() + " s behind, " + lag
                         + "; check that " + process + " runs, and read its log")

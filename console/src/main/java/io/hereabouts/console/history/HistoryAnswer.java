@@ -55,6 +55,7 @@ final class HistoryAnswer {
     private final ObjectNode json = Request.JSON.createObjectNode();
     private final Set<String> warnings = new LinkedHashSet<>();
     private final List<Hint> hints = new ArrayList<>();
+    private boolean needsReadings;
 
     HistoryAnswer(Request request, Listing listing, HistoryParameters parameters) {
         this.request = request;
@@ -81,6 +82,11 @@ final class HistoryAnswer {
         warnings.add(text);
     }
 
+    /** Notes that the result also depends on messages without a position, which only a history rule records. */
+    void needReadings() {
+        needsReadings = true;
+    }
+
     /** Adds a check for a mistake in the request, which runs only if the whole result is empty. */
     void warnIfEmpty(Hint hint) {
         hints.add(hint);
@@ -93,7 +99,8 @@ final class HistoryAnswer {
      */
     void send(Coverage coverage, Pages pages) throws HistoryException, IOException {
         RecordingStatus recording = RecordingStatus.of(coverage, parameters.now());
-        warnings.addAll(recording.warnings(listing != Listing.VISITS && listing != Listing.EVENTS));
+        boolean isOfEvents = listing == Listing.VISITS || listing == Listing.EVENTS;
+        warnings.addAll(recording.warnings(needsReadings || !(isOfEvents || recording.positions())));
         Pages.Items page = pages.read(parameters.text("after"), limit);
         if (page.list().isEmpty() && page.next() == null && !parameters.has("after")) {
             for (Hint hint : hints) {

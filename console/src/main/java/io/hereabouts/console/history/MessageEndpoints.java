@@ -75,7 +75,7 @@ final class MessageEndpoints {
         answer.json().put("type", "FeatureCollection");
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
         answer.warnIfEmpty(() -> otherDay(history, entity, range));
-        answer.send(coverage(history, entity, parameters), (after, limit) -> {
+        answer.send(positionCoverage(history, entity, parameters), (after, limit) -> {
             HistoryPage<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
             List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
             return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
@@ -112,7 +112,7 @@ final class MessageEndpoints {
                 Request.required(
                         "within",
                         parameters.read("within", GeofenceCodec::readSent).orElse(null)));
-        answer.send(coverage(history, null, parameters), (after, limit) -> {
+        answer.send(positionCoverage(history, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
             HistoryPage<Presence> page = history.entities(area, range, last, limit);
             Map<String, String> names = displayNames.of(page.items().stream().map(Presence::entity), request, answer);
@@ -150,7 +150,7 @@ final class MessageEndpoints {
         Measure measure = parameters.measure();
         Steps steps = parameters.steps();
         MessageSelection messages = new MessageSelection(parameters.range(), List.of(entity), null, topic(parameters));
-        Coverage coverage = coverage(history, entity, parameters);
+        Coverage coverage = seriesCoverage(history, entity, measure, parameters);
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> series.warning()
                 .or(() -> misspellings.ofEntity(request, "entity", entity))
@@ -179,7 +179,7 @@ final class MessageEndpoints {
                 .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
                 .orElse(null);
         MessageSelection messages = new MessageSelection(parameters.range(), members, area, topic(parameters));
-        Coverage coverage = coverage(history, null, parameters);
+        Coverage coverage = seriesCoverage(history, null, measure, parameters);
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> members != null && members.isEmpty()
                 ? Optional.of("the neighborhood has no entities")
@@ -195,6 +195,9 @@ final class MessageEndpoints {
 
     private static Pages pageOf(Series series, Steps steps, HistoryAnswer answer) {
         series.warning().ifPresent(answer::warn);
+        if (series.kind() != SeriesKind.DISTANCE) {
+            answer.needReadings();
+        }
         answer.json()
                 .put("kind", series.kind().toString())
                 .put("step", steps.length().toSeconds());
@@ -209,8 +212,21 @@ final class MessageEndpoints {
         return parameters.read("topic", TopicFilter::parse).orElse(null);
     }
 
-    private Coverage coverage(HistoryQueries history, @Nullable EntityId entity, HistoryParameters parameters)
+    private Coverage positionCoverage(HistoryQueries history, @Nullable EntityId entity, HistoryParameters parameters)
             throws HistoryException {
+        return history.positionCoverage(entity, topicNames(entity, parameters), parameters.range(), parameters.now());
+    }
+
+    private Coverage seriesCoverage(
+            HistoryQueries history, @Nullable EntityId entity, Measure measure, HistoryParameters parameters)
+            throws HistoryException {
+        return measure.kind() == SeriesKind.DISTANCE
+                ? positionCoverage(history, entity, parameters)
+                : history.messageCoverage(entity, topicNames(entity, parameters), parameters.range(), parameters.now());
+    }
+
+    /** Returns the topic names that a request concerns, or none if they are unknown. */
+    private List<String> topicNames(@Nullable EntityId entity, HistoryParameters parameters) {
         TopicFilter topic = topic(parameters);
         List<String> topics = List.of();
         if (topic != null && topic.value().matches("[^+#]*")) {
@@ -221,6 +237,6 @@ final class MessageEndpoints {
                     .filter(name -> topic == null || topic.matches(name))
                     .toList();
         }
-        return history.messageCoverage(entity, topics, parameters.range(), parameters.now());
+        return topics;
     }
 }

@@ -142,15 +142,15 @@ public final class PastStates {
                         || gap.to().isAfter(start)
                         || gap.to().isAfter(selection.at()))
                 .toList();
-        RecordingStatus warned =
-                new RecordingStatus(recording.until(), recording.lagSeconds(), recording.rules(), gaps);
-        List<String> warnings = new ArrayList<>(warned.warnings(/* needsRule= */ true));
+        RecordingStatus warned = new RecordingStatus(
+                recording.until(), recording.lagSeconds(), recording.rules(), recording.positions(), gaps);
+        List<String> warnings = new ArrayList<>(warned.warnings(/* needsRule= */ !recording.positions()));
         if (warnings.isEmpty() && Iterables.isEmpty(rows.rowsFrom(""))) {
             warnings.add("no message was recorded from " + since + " to " + selection.at()
                     + (selection.maxAge() == null ? "; a higher max-age looks further back" : " within max-age"));
         }
-        if (!recording.rules().isEmpty()) {
-            unrecordedTopic(present.rows(caller), selection.entities(), loaded.coverage.topics())
+        if (!recording.rules().isEmpty() || recording.positions()) {
+            unrecordedTopic(present.rows(caller), selection.entities(), loaded.coverage.topics(), recording.positions())
                     .ifPresent(topic -> warnings.add("no history rule records topic names such as '" + topic + "'"));
         }
         if (loaded.coverage.incomplete() > 0) {
@@ -180,12 +180,18 @@ public final class PastStates {
         };
     }
 
-    /** Returns a topic name that the latest state has, but that the history lacks. */
-    static Optional<String> unrecordedTopic(VisibleStates rows, EntityPattern entities, List<TopicFilter> recorded) {
+    /**
+     * Returns a topic name that the latest state has, but that the history lacks.
+     *
+     * @param hasPositions whether the history has the messages that report a position, whatever their topic name is
+     */
+    static Optional<String> unrecordedTopic(
+            VisibleStates rows, EntityPattern entities, List<TopicFilter> recorded, boolean hasPositions) {
         AtomicLong bytes = new AtomicLong();
         return Streams.stream(rows.rowsFrom(entities.text()).iterator())
                 .takeWhile(row -> entities.matches(row.id()) && bytes.getAndAdd(row.heapBytes()) < MAX_COMPARED_BYTES)
-                .flatMap(row -> row.payloads().read().orElse(List.of()).stream())
+                .flatMap(row -> row.payloads().read().orElse(List.of()).stream()
+                        .filter(payload -> !(hasPositions && row.hasFix() && payload.getTime() == row.eventTime())))
                 .map(StatePayload::getTopic)
                 .filter(topic -> recorded.stream().noneMatch(filter -> filter.matches(topic)))
                 .findFirst();

@@ -126,7 +126,8 @@ class OverviewTest {
                 .check(() -> assertThat(PastStates.unrecordedTopic(
                                 table.visibleIn(EntityScope.ALL),
                                 new EntityPattern("", true),
-                                List.of(TopicFilter.parse("+"))))
+                                List.of(TopicFilter.parse("+")),
+                                /* hasPositions= */ false))
                         .isEmpty());
     }
 

@@ -77,18 +77,37 @@ final class Changes {
                 // The results of aggregates are recorded from the publications, if a rule selects them.
                 return TrackerTopics.isAggregate(topic) ? null : event(record);
             }
-            List<HistoryRule> matching = new ArrayList<>(1);
-            boolean isWanted = false;
-            for (HistoryRule rule : source.rules()) {
-                if (rule.topic().matches(topic)) {
-                    matching.add(rule);
-                    isWanted |= isPending.test(rule);
-                }
-            }
-            return isWanted && !topic.startsWith(TrackerTopics.DOCTOR) ? message(record, matching) : null;
+            List<HistoryRule> rules = rulesOf(record, topic, source);
+            return !rules.isEmpty() && rules.stream().anyMatch(isPending) && !topic.startsWith(TrackerTopics.DOCTOR)
+                    ? message(record, rules)
+                    : null;
         } catch (IllegalArgumentException | IOException e) {
             throw new UndecodableException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Returns the rules that select a publication. The rule for {@link Recording#POSITIONS} applies only if no other
+     * does. Most publications are not recorded, so this method does not decode the record.
+     */
+    private static List<HistoryRule> rulesOf(ConsumerRecord<byte[], byte[]> record, String topic, RecordedTopic source)
+            throws UndecodableException {
+        List<HistoryRule> matching = new ArrayList<>();
+        HistoryRule positions = null;
+        for (HistoryRule rule : source.rules()) {
+            if (rule.topic().equals(Recording.POSITIONS)) {
+                positions = rule;
+            } else if (rule.topic().matches(topic)) {
+                matching.add(rule);
+            }
+        }
+        if (positions != null && matching.isEmpty() && Recording.mayHave(Recording.POSITIONS, topic)) {
+            byte[] framed = PublicationBytes.current(record.value());
+            if (PublicationBytes.isMeasured(framed, PublicationBytes.topicRange(framed))) {
+                matching.add(positions);
+            }
+        }
+        return matching;
     }
 
     private @Nullable Change message(ConsumerRecord<byte[], byte[]> record, List<HistoryRule> rules)
@@ -101,13 +120,16 @@ final class Changes {
         if (reading.onlyClears(WillHeader.isIn(record.headers()))) {
             return null;
         }
-        byte[] payload = payloadOf(publication);
-        String json = JsonPayloads.textOf(payload);
-        Instant arrived = Instant.ofEpochMilli(record.timestamp());
         // A will's location and a borrowed location are from another time, so they are not in the track.
         Location location = WillHeader.isIn(record.headers()) || Fixes.isBorrowed(publication, names)
                 ? null
                 : locationOf(publication);
+        if ((location == null || location.isNoFix()) && rules.getFirst().topic().equals(Recording.POSITIONS)) {
+            return null;
+        }
+        byte[] payload = payloadOf(publication);
+        String json = JsonPayloads.textOf(payload);
+        Instant arrived = Instant.ofEpochMilli(record.timestamp());
         FeedMark mark = FeedMark.of(publication);
         Kind kind = !reading.isLive() ? Kind.REPLAYED : mark == null ? Kind.LIVE : Kind.FEED;
         return new Change.Message(

@@ -19,14 +19,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param since the start of the history, which can lie outside the range: when the recording began, or up to when it
  *     has expired; null if nothing was ever recorded
- * @param until everything that Kafka stored before this time is recorded; null if no rule applies, or if the recorder
- *     has not begun yet
+ * @param until everything that Kafka stored before this time is recorded; null if nothing is being recorded, or if the
+ *     recorder has not begun yet
  * @param rules the names of the current history rules that apply
+ * @param positions whether messages that report a position are currently recorded without a rule
  * @param notRecorded the parts of the range that no rule covers, that have expired, or that Kafka deleted too early;
  *     a period that has replayed messages in the history counts as recorded
  */
 public record Coverage(
-        @Nullable Instant since, @Nullable Instant until, List<String> rules, List<TimeRange> notRecorded) {
+        @Nullable Instant since,
+        @Nullable Instant until,
+        List<String> rules,
+        boolean positions,
+        List<TimeRange> notRecorded) {
 
     /** A replayed day rarely has messages from midnight to midnight, but its quiet hours are no gap in the history. */
     private static final Duration REPLAY_MARGIN = Duration.ofDays(1);
@@ -65,13 +70,19 @@ public record Coverage(
                     .orElse(Instant.MIN);
         }
 
-        /** Returns the times of arrival that are recorded, or will be when the recorder has caught up. */
-        RangeSet<Instant> covered(Instant now) {
-            RangeSet<Instant> covered = TreeRangeSet.create();
-            reads.forEach(read -> covered.add(between(read.began, read.fastest)));
+        /** Returns the times of arrival that have been read, or will be when the recorder has caught up. */
+        RangeSet<Instant> read(Instant now) {
+            RangeSet<Instant> times = TreeRangeSet.create();
+            reads.forEach(read -> times.add(between(read.began, read.fastest)));
             if (recording.rule() != null) {
-                covered.add(Range.atLeast(reads.isEmpty() ? now : reads.getLast().began));
+                times.add(Range.atLeast(reads.isEmpty() ? now : reads.getLast().began));
             }
+            return times;
+        }
+
+        /** Returns those of the times that have been {@linkplain #read read} whose messages are still there. */
+        RangeSet<Instant> covered(Instant now) {
+            RangeSet<Instant> covered = read(now);
             covered.remove(Range.lessThan(recording.expiredBefore()));
             covered.removeAll(gaps);
             return covered;
@@ -82,8 +93,16 @@ public record Coverage(
      * Loads the coverage of some recordings.
      *
      * @param replays the event times of replays, which count as recorded whenever the replays ran
+     * @param needsReadings whether messages without a position matter too. Where a rule is to record these, a period
+     *     that has only positions is a gap.
      */
-    static Coverage load(Sql sql, List<Recording> recordings, List<TimeRange> replays, TimeRange range, Instant now)
+    static Coverage load(
+            Sql sql,
+            List<Recording> recordings,
+            boolean needsReadings,
+            List<TimeRange> replays,
+            TimeRange range,
+            Instant now)
             throws SQLException {
         List<Progress> all = new ArrayList<>();
         for (Recording recording : recordings) {
@@ -91,31 +110,45 @@ public record Coverage(
         }
         List<Progress> current =
                 all.stream().filter(each -> each.recording.rule() != null).toList();
+        List<String> rules = current.stream()
+                .filter(each -> !each.recording.isEvents() && !each.recording.isPositions())
+                .map(each -> requireNonNull(each.recording.rule()))
+                .toList();
+        if (needsReadings && !rules.isEmpty()) {
+            all.removeIf(each -> each.recording.isPositions());
+        }
+        RangeSet<Instant> recorded = recorded(all, now);
         return new Coverage(
-                all.stream()
-                        .flatMap(each -> each.covered(now).asRanges().stream())
-                        .map(Range::lowerEndpoint)
-                        .min(Comparator.naturalOrder())
-                        .orElse(null),
+                recorded.isEmpty() ? null : recorded.span().lowerEndpoint(),
                 current.stream()
                         .map(Progress::watermark)
                         .min(Comparator.naturalOrder())
                         .filter(Instant.MIN::isBefore)
                         .orElse(null),
-                current.stream()
-                        .filter(each -> !each.recording.isEvents())
-                        .map(each -> requireNonNull(each.recording.rule()))
-                        .toList(),
-                missing(all, replays, range, now));
+                rules,
+                current.stream().anyMatch(each -> each.recording.isPositions()),
+                missing(all, recorded, replays, range));
     }
 
-    private static List<TimeRange> missing(List<Progress> all, List<TimeRange> replays, TimeRange range, Instant now) {
+    /** While a rule applies, it has the positions on its topics, so these expire with the rule's other messages. */
+    private static RangeSet<Instant> recorded(List<Progress> all, Instant now) {
+        RangeSet<Instant> recorded = TreeRangeSet.create();
+        all.stream().filter(each -> each.recording.isPositions()).forEach(each -> recorded.addAll(each.covered(now)));
+        List<Progress> others =
+                all.stream().filter(each -> !each.recording.isPositions()).toList();
+        others.forEach(each -> recorded.removeAll(each.read(now)));
+        others.forEach(each -> recorded.addAll(each.covered(now)));
+        return recorded;
+    }
+
+    private static List<TimeRange> missing(
+            List<Progress> all, RangeSet<Instant> recorded, List<TimeRange> replays, TimeRange range) {
         RangeSet<Instant> covered = TreeRangeSet.create();
         replays.forEach(replay -> covered.add(
                 between(replay.from().minus(REPLAY_MARGIN), replay.to().plus(REPLAY_MARGIN))));
         // Any client can mark a message as replayed, so a replay must not hide a known loss.
         all.forEach(each -> covered.removeAll(each.gaps));
-        all.forEach(each -> covered.addAll(each.covered(now)));
+        covered.addAll(recorded);
         RangeSet<Instant> missing = TreeRangeSet.create(List.of(between(range.from(), range.to())));
         missing.removeAll(covered);
         return missing.asRanges().stream()

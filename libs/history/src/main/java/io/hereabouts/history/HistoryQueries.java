@@ -310,10 +310,23 @@ public final class HistoryQueries {
      */
     public Coverage messageCoverage(@Nullable EntityId entity, Collection<String> topics, TimeRange range, Instant now)
             throws HistoryException {
+        return coverage(entity, topics, /* needsReadings= */ true, range, now);
+    }
+
+    /** Returns how completely the messages that report a position are recorded; see {@link #messageCoverage}. */
+    public Coverage positionCoverage(@Nullable EntityId entity, Collection<String> topics, TimeRange range, Instant now)
+            throws HistoryException {
+        return coverage(entity, topics, /* needsReadings= */ false, range, now);
+    }
+
+    private Coverage coverage(
+            @Nullable EntityId entity, Collection<String> topics, boolean needsReadings, TimeRange range, Instant now)
+            throws HistoryException {
         return database.read(sql -> {
             List<Recording> recordings = Recording.all(sql).stream()
                     .filter(each -> !each.isEvents()
-                            && (topics.isEmpty() || topics.stream().anyMatch(each.filter()::matches)))
+                            && (topics.isEmpty()
+                                    || topics.stream().anyMatch(topic -> Recording.mayHave(each.filter(), topic))))
                     .toList();
             List<TimeRange> replays = new ArrayList<>();
             for (MessageSegment segment : MessageSegment.during(sql, range)) {
@@ -335,7 +348,7 @@ public final class HistoryQueries {
                                     .during(range)));
                 }
             }
-            return Coverage.load(sql, recordings, replays, range, now);
+            return Coverage.load(sql, recordings, needsReadings, replays, range, now);
         });
     }
 
@@ -344,6 +357,7 @@ public final class HistoryQueries {
         return database.read(sql -> Coverage.load(
                 sql,
                 Recording.all(sql).stream().filter(Recording::isEvents).toList(),
+                /* needsReadings= */ false,
                 span(
                         sql,
                         () -> new Select("time", "events")

@@ -151,6 +151,7 @@ record MessageSegment(
         return !isNewer
                 && !message.time().isBefore(first)
                 && !message.time().isAfter(last)
-                && filters.get(0).matches(message.topic());
+                && Recording.mayHave(filters.get(0), message.topic())
+                && (message.location() != null || !filters.get(0).equals(Recording.POSITIONS));
     }
 }

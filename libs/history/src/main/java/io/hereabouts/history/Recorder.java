@@ -40,10 +40,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the publications that the history rules select, and all events, from Kafka to a {@link HistoryDatabase}, and
- * deletes them when they expire. The recorder has its own threads and consumer groups, so a slow or stopped database
- * delays nothing else. Recorders with a shared database divide the partitions, and any other recorder reads all of
- * them. Thread-safe.
+ * Copies all events, the reported positions, and the publications that the history rules select, from Kafka to a
+ * {@link HistoryDatabase}, and deletes them when they expire. The recorder has its own threads and consumer groups, so
+ * a slow or stopped database delays nothing else. Recorders with a shared database divide the partitions, and any other
+ * recorder reads all of them. Thread-safe.
  */
 public final class Recorder implements HealthCheck, AutoCloseable {
 
@@ -111,12 +111,20 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         return new Recorder(config, database, metrics);
     }
 
-    /** Returns the history rules. Of several rules with the same topic filter, the longest {@code keep} counts. */
+    /**
+     * Returns the history rules, and one for the positions. Of several rules with the same topic filter, the longest
+     * {@code keep} counts.
+     */
     private List<HistoryRule> currentRules() {
         SortedMap<String, HistoryRule> byFilter = new TreeMap<>();
         for (HistoryRule rule : rules.current().rules().history()) {
             byFilter.merge(
                     rule.topic().value(), rule, BinaryOperator.maxBy(Comparator.comparingInt(HistoryRule::keepDays)));
+        }
+        if (config.keepPositionsDays() > 0) {
+            byFilter.put(
+                    Recording.POSITIONS.value(),
+                    new HistoryRule("positions", Recording.POSITIONS, config.keepPositionsDays()));
         }
         return List.copyOf(byFilter.values());
     }

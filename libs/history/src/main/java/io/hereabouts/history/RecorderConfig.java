@@ -16,6 +16,7 @@ import java.util.Optional;
  * The validated settings of a {@link Recorder}. Immutable.
  *
  * @param topics the Kafka topics as configured in the settings; the recorder finds the current generation itself
+ * @param keepPositionsDays the days for which the positions that no rule selects are kept; 0 if they are not recorded
  * @param keepEventsDays the days for which events and visits are kept after their arrival
  * @param maxBytes the size at which the oldest history is deleted; empty for the default of the database
  */
@@ -24,6 +25,7 @@ public record RecorderConfig(
         TopicCatalogue topics,
         DescriptorLimits descriptors,
         UserPropertyNames names,
+        int keepPositionsDays,
         int keepEventsDays,
         Optional<Long> maxBytes) {
 
@@ -36,12 +38,6 @@ public record RecorderConfig(
      */
     public static RecorderConfig of(StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
             throws InvalidSettingsException {
-        Duration keep = settings.history().keepEvents();
-        long days = keep.toDays();
-        if (days < 1 || days > HistoryRule.MAX_KEEP_DAYS || !keep.equals(Duration.ofDays(days))) {
-            throw new InvalidSettingsException(List.of("history.keep-events is " + keep.toHours()
-                    + " h, expected whole days from 1d to " + HistoryRule.MAX_KEEP_DAYS + "d"));
-        }
         Optional<Long> maxBytes = settings.history().maxBytes();
         if (maxBytes.isPresent() && maxBytes.get() < MIN_BYTES) {
             throw new InvalidSettingsException(
@@ -52,7 +48,17 @@ public record RecorderConfig(
                 topics,
                 Settings.descriptorLimits(settings),
                 new UserPropertyNames(settings.mqtt().propertyPrefix().orElse("")),
-                (int) days,
+                days("history.keep-positions", settings.history().keepPositions(), 0),
+                days("history.keep-events", settings.history().keepEvents(), 1),
                 maxBytes);
+    }
+
+    private static int days(String setting, Duration keep, int least) throws InvalidSettingsException {
+        long days = keep.toDays();
+        if (days < least || days > HistoryRule.MAX_KEEP_DAYS || !keep.equals(Duration.ofDays(days))) {
+            throw new InvalidSettingsException(List.of(setting + " is " + keep.toHours()
+                    + " h, expected whole days from " + least + "d to " + HistoryRule.MAX_KEEP_DAYS + "d"));
+        }
+        return (int) days;
     }
 }

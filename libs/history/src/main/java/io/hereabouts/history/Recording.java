@@ -22,6 +22,15 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
     /** The topic filter that stands for events and visits. No rule can have it, because it begins with a dollar. */
     static final TopicFilter EVENTS = TopicFilter.parse(TrackerTopics.EVENTS + "#");
 
+    /** The topic filter that stands for the messages that report a position, and that no rule selects. */
+    static final TopicFilter POSITIONS = TopicFilter.parse("$hereabouts/positions/#");
+
+    /** Returns whether the recording of a topic filter can have messages with this topic name. */
+    static boolean mayHave(TopicFilter filter, String topic) {
+        // The events and results of the tracker have locations too, but no device has reported these.
+        return filter.equals(POSITIONS) ? !topic.startsWith("$") : filter.matches(topic);
+    }
+
     static List<Recording> all(Sql sql) throws SQLException {
         return sql.list(
                 new Select("topic_filter, rule, keep_days, expired_before", "recordings").then("ORDER BY topic_filter"),
@@ -67,6 +76,10 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
 
     boolean isEvents() {
         return filter.equals(EVENTS);
+    }
+
+    boolean isPositions() {
+        return filter.equals(POSITIONS);
     }
 
     /** Returns the start of the oldest day of arrival, in UTC, that is still kept. */

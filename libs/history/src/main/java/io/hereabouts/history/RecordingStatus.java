@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The member {@code recording} of an answer, which says how complete the answer is; see {@link Coverage}. */
 public record RecordingStatus(
-        @Nullable Instant until, @Nullable Double lagSeconds, List<String> rules, List<TimeRange> notRecorded) {
+        @Nullable Instant until,
+        @Nullable Double lagSeconds,
+        List<String> rules,
+        boolean positions,
+        List<TimeRange> notRecorded) {
 
     /** A recorder that keeps up is a few seconds behind. */
     private static final int NORMAL_LAG_SECONDS = 10;
@@ -17,21 +21,25 @@ public record RecordingStatus(
         Instant until = coverage.until();
         Double lag =
                 until == null ? null : Math.max(0, Duration.between(until, now).toMillis()) / 1_000.0;
-        return new RecordingStatus(until, lag, coverage.rules(), coverage.notRecorded());
+        return new RecordingStatus(until, lag, coverage.rules(), coverage.positions(), coverage.notRecorded());
     }
 
     /**
      * Says in words why an answer may be incomplete.
      *
-     * @param needsRule false for events and visits, which are always recorded
+     * @param needsRule false for events and visits, and for positions while these are recorded without a rule
      */
     public List<String> warnings(boolean needsRule) {
         List<String> warnings = new ArrayList<>();
-        if (rules.isEmpty() && needsRule) {
-            warnings.add("no rule records these messages; add their topic filter to the rules under 'history'");
-        } else if (lagSeconds == null) {
+        boolean lacksRule = rules.isEmpty() && needsRule;
+        if (lacksRule) {
+            warnings.add("no rule records these messages" + (positions ? ", so only those with a position count" : "")
+                    + "; add their topic filter to the rules under 'history'");
+        }
+        boolean isRecording = positions || !lacksRule;
+        if (isRecording && lagSeconds == null) {
             warnings.add("the recorder has not begun yet; if this lasts, run 'hereabouts doctor'");
-        } else if (lagSeconds > NORMAL_LAG_SECONDS) {
+        } else if (isRecording && lagSeconds != null && lagSeconds > NORMAL_LAG_SECONDS) {
             warnings.add("the recorder is " + Math.round(lagSeconds) + " s behind, so what has arrived since " + until
                     + " may be missing");
         }

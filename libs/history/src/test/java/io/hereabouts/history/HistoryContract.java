@@ -52,6 +52,7 @@ import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.expression.ContentFilter;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TaskHeader;
@@ -105,6 +106,7 @@ abstract class HistoryContract {
     static final String GARAGE = "garage/1";
     static final HistoryRule FLEET = rule("fleet/#", 3);
     static final HistoryRule ALL_EVENTS = new HistoryRule("events", Recording.EVENTS, 3);
+    static final HistoryRule POSITIONS = new HistoryRule("positions", Recording.POSITIONS, 30);
     static final Measure DISTANCE = measure("", SeriesKind.DISTANCE, null);
     private static final double KILOMETRES_PER_DEGREE = Math.toRadians(6_378.137);
     private static final Instant LONG_AGO = Instant.parse("2017-03-01T08:00:00Z");
@@ -1930,6 +1932,92 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldRecordOnlyReportedPositionsWithoutARule() throws Exception {
+        Publication placed = fix("fleet/7", NOON, 1, "1");
+        placed.put("location", new LonLat(1.0, 0.0, 0f, false, ReportedLocation.NOT_MEASURED));
+        Publication borrowed = fix("fleet/7", NOON, 1, "2");
+        borrowed.put("location", new LonLat(1.0, 0.0, 0f, false, day(-1).toEpochMilli()));
+        Publication fenced = fix("fleet/7", NOON, 1, "3");
+        fenced.put("geofence", "AROUND (5)");
+        new Partition()
+                .add(NOON, VAN, placed)
+                .add(NOON, VAN, borrowed)
+                .add(NOON, VAN, fenced)
+                .add(NOON, VAN, unlocated("fleet/7", NOON, "4"))
+                .add(NOON, VAN, fix("fleet/7", NOON, 0, "5"))
+                .add(NOON, VAN, fix(EVENTS + "sites/enter/site/1", NOON, 1, "6"))
+                .add(NOON, VAN, fix(TrackerTopics.DOCTOR + "1", NOON, 1, "7"))
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "8"))
+                .add(NOON, VAN, replayed(fix("old/7", LONG_AGO, 1, "9"), ""))
+                .recordWith(POSITIONS);
+
+        assertThat(payloads(VAN)).containsExactly("9", "8");
+        assertThat(countMessages()).isEqualTo(2);
+        assertThat(queries.positionCoverage(null, List.of("fleet/7"), new TimeRange(NOON, day(1)), day(1)))
+                .isEqualTo(new Coverage(NOON, NOON, List.of(), /* positions= */ true, List.of()));
+        Recorder.deleteExpired(database, day(30));
+        assertThat(countMessages()).isEqualTo(2);
+        Recorder.deleteExpired(database, day(31));
+        assertThat(countMessages()).isZero();
+    }
+
+    @Test
+    void shouldLetARuleOverrideTheRecordingOfPositionsOnItsTopics() throws Exception {
+        Partition log = new Partition()
+                .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))
+                .add(day(1), VAN, fix("fleet/7", day(1), 1, "1"))
+                .add(day(1), "bike/1", fix("bikes/1", day(1), 1, "1"));
+        log.recordWith(POSITIONS);
+        log.start = 1;
+        log.add(day(2), VAN, fix("fleet/7", day(2), 1, "2")).recordWith(POSITIONS, FLEET);
+        EntityId van = EntityId.of(VAN);
+        TimeRange range = new TimeRange(day(0), day(2));
+
+        assertThat(payloads(VAN)).containsExactly("0", "1", "2");
+        assertThat(queries.positionCoverage(van, List.of("fleet/7"), range, day(2))
+                        .notRecorded())
+                .isEmpty();
+        assertThat(queries.messageCoverage(van, List.of("fleet/7"), range, day(2))
+                        .notRecorded())
+                .as("the readings from before the rule")
+                .containsExactly(new TimeRange(day(0), day(1)));
+
+        Recorder.deleteExpired(database, day(9));
+        assertThat(payloads(VAN)).as("older than the rule").containsExactly("0");
+        assertThat(payloads("bike/1")).containsExactly("1");
+        assertThat(queries.positionCoverage(van, List.of("fleet/7"), range, day(9))
+                        .notRecorded())
+                .containsExactly(new TimeRange(day(1), day(2)));
+        assertThat(queries.positionCoverage(null, List.of("bikes/1"), range, day(9))
+                        .notRecorded())
+                .isEmpty();
+    }
+
+    @Test
+    void shouldEraseAndLimitPositionsLikeOtherMessages() throws Exception {
+        new Partition()
+                .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))
+                .add(day(0), "bike/1", fix("bikes/1", day(0), 1, "1"))
+                .add(day(1), VAN, unlocated(ERASE, day(1), ""))
+                .recordWith(POSITIONS);
+
+        assertThat(payloads(VAN)).isEmpty();
+        assertThat(payloads("bike/1")).containsExactly("1");
+        assertThat(Recorder.trim(database, 1)).isTrue();
+        assertThat(countMessages()).isZero();
+    }
+
+    private long countMessages() throws HistoryException {
+        return database.read(sql -> {
+            long rows = 0;
+            for (MessageSegment segment : MessageSegment.all(sql)) {
+                rows += sql.number(new Select("count(*)", segment.table()));
+            }
+            return rows;
+        });
+    }
+
+    @Test
     void shouldNameTheRangesThatAreNotRecorded() throws Exception {
         HistoryRule rule = rule("fleet/#", 10);
         Partition log = new Partition().add(day(0), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), ""));
@@ -1950,9 +2038,10 @@ abstract class HistoryContract {
                         day(0),
                         day(4),
                         List.of(rule.name()),
+                        /* positions= */ false,
                         List.of(new TimeRange(day(-1), day(0)), new TimeRange(day(1), day(3)))));
         assertThat(queries.messageCoverage(van, List.of("other"), week, day(6)))
-                .isEqualTo(new Coverage(null, null, List.of(), List.of(week)));
+                .isEqualTo(new Coverage(null, null, List.of(), /* positions= */ false, List.of(week)));
         assertThat(queries.messageCoverage(van, List.of(), new TimeRange(day(2), day(4)), day(6))
                         .since())
                 .isEqualTo(day(0));

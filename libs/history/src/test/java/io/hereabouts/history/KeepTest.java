@@ -34,6 +34,15 @@ class KeepTest {
         assertThat(config(Map.of("history.keep-events", "7d")).keepEventsDays()).isEqualTo(7);
     }
 
+    @Test
+    void shouldKeepPositionsFor30DaysUnlessTheSettingSaysOtherwise() throws Exception {
+        assertThat(config(Map.of()).keepPositionsDays()).isEqualTo(30);
+        assertThat(config(Map.of("history.keep-positions", "0d")).keepPositionsDays())
+                .isZero();
+        assertThatThrownBy(() -> config(Map.of("history.keep-positions", "3h")))
+                .hasMessageContainingAll("history.keep-positions", "whole days from 0d to 3650d");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"0d", "3651d", "36h", "3m"})
     void shouldRefuseADurationThatIsNotWholeDaysWithinTheLimits(String keep) {

@@ -63,13 +63,18 @@ class RecorderIT {
         HistoryDatabase database =
                 started.add(HistoryDatabase.postgis(PostgisConnection.of(url, postgis.user(), postgis.password())));
         RecorderConfig config =
-                new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 90, Optional.empty());
+                new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 30, 90, Optional.empty());
         List<MeterRegistry> metrics = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
         for (MeterRegistry each : metrics) {
             started.add(Recorder.launch(config, database, each));
         }
         publish(1);
+        awaitRecorded(database);
+        assertThat(postgis.sql("SELECT count(*) FROM history.messages"))
+                .as("positions need no rule")
+                .isEqualTo("" + VANS);
         started.add(new RulesStore(kafka, topics)).set("history: {fleet: {topic: 'fleet/#'}}", "");
+        await().atMost(TIMEOUT).until(() -> !coverage(database).rules().isEmpty());
         awaitRecorded(database);
         assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("" + VANS);
 
@@ -93,7 +98,8 @@ class RecorderIT {
         await().atMost(TIMEOUT).until(() -> metrics.stream().allMatch(each -> metric(each, "failing") == 0));
         assertThat(metrics).allMatch(each -> metric(each, "rows") > 0);
         assertThat(metrics.stream().mapToDouble(each -> metric(each, "rows")).sum())
-                .isEqualTo(2 * VANS - 1);
+                .as("the rule has taken over the first positions")
+                .isEqualTo(3 * VANS - 1);
         List<String> deadLetters = new ArrayList<>();
         TopicReader.readAll(kafka, topics.deadLetters(), record -> deadLetters.add(new String(record.key(), UTF_8)));
         assertThat(deadLetters).containsExactly("van/0");
@@ -110,11 +116,13 @@ class RecorderIT {
     private static void awaitRecorded(HistoryDatabase database) {
         Instant now = Instant.now();
         await().atMost(TIMEOUT).ignoreException(HistoryException.class).until(() -> {
-            Instant until = new HistoryQueries(database)
-                    .messageCoverage(null, List.of(), TimeRange.ALL, now)
-                    .until();
+            Instant until = coverage(database).until();
             return until != null && until.isAfter(now);
         });
+    }
+
+    private static Coverage coverage(HistoryDatabase database) throws HistoryException {
+        return new HistoryQueries(database).messageCoverage(null, List.of(), TimeRange.ALL, Instant.now());
     }
 
     private static double metric(MeterRegistry metrics, String name) {

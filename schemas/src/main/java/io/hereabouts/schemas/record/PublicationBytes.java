@@ -15,6 +15,9 @@ public final class PublicationBytes {
     /** The encoding of union index 1, which means that an optional field is not null. */
     private static final byte PRESENT = 2;
 
+    /** The encoding of the time -1, which marks a location that is no fix. */
+    private static final byte NOT_MEASURED = 1;
+
     /** The size of a location without the value of its time: lon, lat, accuracy, shown, and the time's union index. */
     private static final int LOCATION_BYTES = 2 * Double.BYTES + Float.BYTES + 2;
 
@@ -77,6 +80,16 @@ public final class PublicationBytes {
     public static boolean isLocated(byte[] framed, long topicRange) {
         int at = end(topicRange);
         return at + LOCATION_BYTES < framed.length && framed[at] == PRESENT;
+    }
+
+    /**
+     * Returns whether a framed publication has a location that was measured, given the result of
+     * {@link #topicRange(byte[])}; see {@link io.hereabouts.schemas.geometry.ReportedLocation#NOT_MEASURED}.
+     */
+    public static boolean isMeasured(byte[] framed, long topicRange) {
+        int time = end(topicRange) + LOCATION_BYTES + 1;
+        return isLocated(framed, topicRange)
+                && !(framed[time - 1] == PRESENT && time < framed.length && framed[time] == NOT_MEASURED);
     }
 
     /** Returns the longitude of a publication for which {@link #isLocated} is true. The range is not validated. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -75,6 +76,8 @@ class PublicationBytesTest {
                 long range = PublicationBytes.topicRange(bytes);
 
                 assertThat(PublicationBytes.lat(bytes, range)).isEqualTo(52.5);
+                assertThat(PublicationBytes.isMeasured(bytes, range))
+                        .isEqualTo(time == null || time != ReportedLocation.NOT_MEASURED);
                 assertThat(PublicationBytes.isFenced(bytes, range))
                         .as("time %s", time)
                         .isEqualTo(geofence != null);

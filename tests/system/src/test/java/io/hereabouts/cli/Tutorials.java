@@ -82,10 +82,9 @@ final class Tutorials implements AutoCloseable {
 
         reader.followUntil("## Clean up");
         browser.press("#now-list", "van/8");
-        browser.press("#inspector", "Record van/#");
-        browser.press(FORM, "Save");
         browser.sees("#inspector .chart[aria-label$='38, 42, 6, 0, 0, 35.']");
         browser.sees("#inspector .visits", "Treptow warehouse", "14 min");
+        assertThat(browser.text("#inspector")).doesNotContain("Record van/#");
         browser.seesMarkers("van/8");
         browser.seesPlaces("site/13");
         browser.photograph("fleet");

@@ -1115,11 +1115,13 @@ class ConsolePageIT {
                 .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                         .anyMatch(gauge -> gauge.value() > 0));
         replayADay(directory);
+        String[] noon = {"entity", "truck/9", "replayed", "true", "event-time", "2017-03-21T12:00:00Z"};
+        publish("trips/9/door", "{\"door\": \"open\"}", noon);
 
         openAs("admin", "Now");
         browser.press("#now-list", "truck/9");
         browser.sees("#inspector .event", "exit", "21 Mar 2017", "08:25:00");
-        browser.sees("#inspector", "Follow", "Not recorded");
+        browser.sees("#inspector", "Follow", "6.4 km", "Only positions are recorded");
         browser.press("#inspector", "Record trips/#");
         browser.press("dialog.sheet", "Save");
         browser.sees("#inspector .track", "6.4 km", "08:00:00", "17:00:00");
@@ -1185,8 +1187,6 @@ class ConsolePageIT {
         browser.sees("#now-events", "exit");
 
         browser.slide(Keys.HOME);
-        browser.press("#past-notice", "Record trips/#");
-        browser.press(FORM, "Save");
         browser.press("#past-notice", "Go to the newest message");
         browser.sees("#now-list", "speed 20");
 

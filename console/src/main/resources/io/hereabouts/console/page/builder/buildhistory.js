@@ -54,7 +54,7 @@ async function load(range, signal) {
     const { descriptor } = required(neighborhood);
     const answer = await chart.load({ descriptor }, measuresOf(payloads, false), range, signal);
     const topics = payloads.map(({ topic }) => topic);
-    return answer && { recording: answer.recording, hasData: answer.series.length > 0, topics };
+    return answer && { recording: answer.recording, hasData: answer.series.length > 0, onlyPositions: false, topics };
 }
 
 const restart = () => (neighborhood && state.view === 'subscribe' ? section.start() : section.stop());

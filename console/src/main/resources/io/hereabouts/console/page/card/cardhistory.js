@@ -94,7 +94,8 @@ async function loadSite(site, range, signal) {
     const present = visited.visits.length ? null : await loadPresence(site, range, opener(range), signal);
     signal.throwIfAborted();
     patch(visits, present?.content || visited.content);
-    return present && { recording: present.recording, hasData: present.entities.length > 0, topics: [] };
+    if (!present) return null;
+    return { recording: present.recording, hasData: present.entities.length > 0, onlyPositions: true, topics: [] };
 }
 
 /**
@@ -139,7 +140,9 @@ async function load(range, signal) {
     patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);
 
     const hasData = fixes.length > 0 || Boolean(charted?.series.length);
-    return { recording: charted?.recording ?? recording, hasData, topics: payloads.map(({ topic }) => topic) };
+    const onlyPositions = known?.payloads?.every(({ time }) => time === known.fixTime) ?? fixes.length > 0;
+    const topics = payloads.map(({ topic }) => topic);
+    return { recording: charted?.recording ?? recording, hasData, onlyPositions, topics };
 }
 
 /**

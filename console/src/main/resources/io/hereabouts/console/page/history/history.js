@@ -4,7 +4,7 @@
 import { latest, session } from '../common/api.js';
 import { button, h, patch } from '../common/dom.js';
 import { formatRange, parseRange, rangeAround, rangePicker } from './range.js';
-import { isBehind, recordingNotices, withStoredRules } from './recording.js';
+import { isCatchingUp, recordingNotices, withStoredRules } from './recording.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
 import { now, shownTime } from '../common/time.js';
@@ -81,7 +81,7 @@ export function historySection(title, content) {
         const coverage = await withStoredRules(await content.load(range, signal));
         signal.throwIfAborted();
         patch(notices, coverage && recordingNotices(coverage, range));
-        const isWaiting = coverage?.recording.rules.length && isBehind(coverage.recording);
+        const isWaiting = coverage && isCatchingUp(coverage.recording);
         finish((performance.now() - begin) * (isWaiting ? 2 : PAUSE_FACTOR));
     }
 

@@ -17,6 +17,7 @@ import { clock, now, shortClock } from '../common/time.js';
  * @typedef {object} Coverage
  * @property {Recording} recording
  * @property {boolean} hasData whether any position or value is shown
+ * @property {boolean} onlyPositions whether the messages in question all report a position, and so need no rule
  * @property {string[]} topics the topic names that a new rule has to cover
  */
 
@@ -25,6 +26,13 @@ const NEVER = 'The history of this time range was not recorded, has expired or w
 
 /** @param {Recording} recording */
 export const isBehind = ({ lagSeconds }) => lagSeconds == null || lagSeconds > MAX_LAG_SECONDS;
+
+/** @param {Recording} recording */
+export const isCatchingUp = (recording) => (recording.positions || recording.rules.length > 0) && isBehind(recording);
+
+/** @param {Coverage} coverage */
+export const lacksRule = ({ recording, onlyPositions }) =>
+    !recording.rules.length && !(recording.positions && onlyPositions);
 
 /**
  * Returns a topic filter for some topic names and for those of similar devices, such as `fleet/#` for `fleet/7/gps`.
@@ -92,18 +100,30 @@ function offer(topics) {
  * @param {Coverage} coverage
  * @param {Range} range
  */
-export function recordingNotices({ recording, hasData, topics }, range) {
-    if (!recording.rules.length)
-        return h(
-            'div.summary.stack',
-            h(
-                'p',
-                h('b', hasData ? 'No longer recorded. ' : 'Not recorded. '),
-                'Positions and values are kept only by a history rule. ',
-                'A new rule also records the messages that Kafka still has.',
-            ),
-            offer(topics),
-        );
+export function recordingNotices(coverage, range) {
+    if (!lacksRule(coverage)) return progressNotice(coverage, range);
+    const { recording, hasData, topics } = coverage;
+    const state = recording.positions ? 'Only positions are recorded. ' : 'No longer recorded. ';
+    const missing = h(
+        'div.summary.stack',
+        h(
+            'p',
+            h('b', hasData ? state : 'Not recorded. '),
+            recording.positions ? 'Messages without a position' : 'Positions and values',
+            ' are kept only by a history rule. A new rule also records the messages that Kafka still has.',
+        ),
+        offer(topics),
+    );
+    return recording.positions && hasData ? h('div.stack', missing, progressNotice(coverage, range)) : missing;
+}
+
+/**
+ * Says whether the recorder is behind, and which parts of the range it lacks.
+ *
+ * @param {Coverage} coverage
+ * @param {Range} range
+ */
+function progressNotice({ recording, hasData }, range) {
     if (isBehind(recording))
         return h(
             'div.summary.stack',
@@ -118,8 +138,7 @@ export function recordingNotices({ recording, hasData, topics }, range) {
         );
     const gaps = gapsIn(recording, range);
     if (gaps.includes(NEVER) && !hasData) return h('p.warning', NEVER);
-    const sentences = hasData
-        ? gaps
-        : [`No positions or values were found (history rules: ${recording.rules.join(', ')}).`, ...gaps];
+    const rules = recording.rules.length ? ` (history rules: ${recording.rules.join(', ')})` : '';
+    const sentences = hasData ? gaps : [`No positions or values were found${rules}.`, ...gaps];
     return h('p.hint', sentences.length > 0 && sentences.join(' '));
 }

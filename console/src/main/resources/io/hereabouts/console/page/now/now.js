@@ -9,7 +9,7 @@ import { fitDegrees, isPlaced, map, mapSize } from '../map/map.js';
 import { bboxParameter, fieldSummary, warningOf } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
 import { record, stateValues } from '../common/readings.js';
-import { isBehind } from '../history/recording.js';
+import { isCatchingUp } from '../history/recording.js';
 import { testedBy } from '../rules/rulebook.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
 import { state, watch } from '../common/state.js';
@@ -222,8 +222,7 @@ async function load(time, signal) {
 function interval() {
     const recording = overview?.recording;
     if (shownTime == null) return MOVE_MILLIS;
-    const isRecorded = recording && (!recording.rules.length || !isBehind(recording));
-    return isRecorded ? PAST_MILLIS : 3 * MOVE_MILLIS;
+    return recording && !isCatchingUp(recording) ? PAST_MILLIS : 3 * MOVE_MILLIS;
 }
 
 const refresh = poll(interval, async () => {

@@ -5,7 +5,7 @@ import { get, session, settled } from '../common/api.js';
 import { $, button, focused, h, patch } from '../common/dom.js';
 import { localTime } from '../history/range.js';
 import { aggregateOf } from '../common/readings.js';
-import { isBehind, recordingNotices, withStoredRules } from '../history/recording.js';
+import { isBehind, lacksRule, recordingNotices, withStoredRules } from '../history/recording.js';
 import { timeShown } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
 import { MOVE_MILLIS } from '../map/things.js';
@@ -35,7 +35,7 @@ const SKEW_MILLIS = 3000;
 /**
  * The event times and some topic names of the present state. They show where the history is, also after a replay.
  *
- * @type {{oldest: number, newest: number, isLive: boolean, topics: string[]} | null}
+ * @type {{oldest: number, newest: number, isLive: boolean, hasFixes: boolean, topics: string[]} | null}
  */
 let present = null;
 
@@ -203,7 +203,8 @@ function notePresent({ list, markers, crowd }) {
     const newest = Math.max(...times);
     const oldest = Math.min(...times.filter((time) => time > newest - DAY));
     const topics = senders.flatMap(({ payloads }) => payloads?.map(({ topic }) => topic) ?? []);
-    present = { oldest, newest, topics, isLive: now() - newest < SPANS[0].length };
+    const hasFixes = Boolean(crowd?.fixTime) || senders.some(({ fixTime }) => fixTime);
+    present = { oldest, newest, topics, hasFixes, isLive: now() - newest < SPANS[0].length };
 }
 
 /**
@@ -214,10 +215,12 @@ function notePresent({ list, markers, crowd }) {
  * @returns {Promise<Child>}
  */
 async function explainEmpty(time, { recording }) {
+    // Where positions are reported, a missing rule does not explain an empty map.
+    const onlyPositions = present?.hasFixes ?? true;
     const coverage = await withStoredRules(
-        recording ? { recording, hasData: false, topics: present?.topics ?? [] } : null,
+        recording ? { recording, hasData: false, onlyPositions, topics: present?.topics ?? [] } : null,
     );
-    if (coverage && (!coverage.recording.rules.length || isBehind(coverage.recording)))
+    if (coverage && (lacksRule(coverage) || isBehind(coverage.recording)))
         return recordingNotices(coverage, { from: time - DAY, to: time });
     const newest = present?.newest ?? NaN;
     return [

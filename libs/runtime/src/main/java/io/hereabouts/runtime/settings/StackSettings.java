@@ -509,8 +509,12 @@ public interface StackSettings {
         Duration maxAge();
     }
 
-    /** The settings of the recorder. The rules say which messages it records. */
+    /** The settings of the recorder. The rules say which messages it records besides the positions. */
     interface History {
+        /** The time for which positions that no history rule selects are kept, in whole days; 0 records none. */
+        @WithDefault("30d")
+        Duration keepPositions();
+
         /** The time for which events and visits are kept after their arrival, in whole days. */
         @WithDefault("90d")
         Duration keepEvents();
