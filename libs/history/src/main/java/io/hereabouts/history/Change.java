@@ -17,8 +17,8 @@ sealed interface Change {
      * @param hash the {@linkplain io.hereabouts.schemas.mqtt.Reading#identity identity} of the reading
      * @param shape the same for two messages of an entity if the newer one hides the older one in the entity's state;
      *     negative if the message has a fix
-     * @param json the payload if it is JSON
-     * @param rawPayload any other payload
+     * @param json the payload if it is JSON, with null in place of a word such as {@code nan}
+     * @param rawPayload the payload as it was published, unless {@code json} is the same
      * @param isRefresh whether the message only says that a feed still lists an unchanged item
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.

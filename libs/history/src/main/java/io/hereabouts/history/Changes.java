@@ -142,7 +142,7 @@ final class Changes {
                 arrived,
                 location,
                 publication.getTopic(),
-                json,
+                json == null ? JsonPayloads.textWithNullsOf(payload) : json,
                 json == null ? payload : null,
                 mark == FeedMark.REFRESH);
     }

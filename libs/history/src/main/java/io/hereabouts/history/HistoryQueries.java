@@ -140,7 +140,7 @@ public final class HistoryQueries {
                             Cursor.read(sql, row),
                             new Location(row.getDouble(4), row.getDouble(5)),
                             row.getString(6),
-                            row.getString(7),
+                            raw == null ? row.getString(7) : null,
                             raw == null ? null : ByteBuffer.wrap(raw).asReadOnlyBuffer(),
                             segment.replayed()));
                 });

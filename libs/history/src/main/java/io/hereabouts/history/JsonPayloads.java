@@ -33,9 +33,22 @@ final class JsonPayloads {
         return textOf(payload, /* mustBeStorable= */ true);
     }
 
+    /**
+     * Returns a payload with nulls in place of its {@link NonFiniteNumbers} if {@link #textOf} accepts the result.
+     * Returns null for any other payload, also for one that has no such number.
+     */
+    static @Nullable String textWithNullsOf(byte[] payload) {
+        byte[] withNulls = beginsLikeJson(payload) ? NonFiniteNumbers.asNulls(payload) : payload;
+        return Arrays.equals(withNulls, payload) ? null : textOf(withNulls);
+    }
+
+    /** A parser is expensive to create and to fail, and most other payloads differ from JSON in their first byte. */
+    private static boolean beginsLikeJson(byte[] payload) {
+        return payload.length > 0 && FIRST_CHARACTERS.indexOf(payload[0]) >= 0;
+    }
+
     private static @Nullable String textOf(byte[] payload, boolean mustBeStorable) {
-        // A parser is expensive to create and to fail, and most other payloads differ from JSON in their first byte.
-        if (payload.length == 0 || FIRST_CHARACTERS.indexOf(payload[0]) < 0) {
+        if (!beginsLikeJson(payload)) {
             return null;
         }
         String text = new String(payload, UTF_8);

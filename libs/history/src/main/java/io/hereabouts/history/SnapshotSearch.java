@@ -1,7 +1,7 @@
 package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
@@ -307,7 +307,7 @@ final class SnapshotSearch {
         }
         Location location = row.getObject(4) == null ? null : new Location(row.getDouble(4), row.getDouble(5));
         String json = row.getString(7);
-        byte[] payload = json == null ? requireNonNullElse(row.getBytes(8), TOO_LARGE) : json.getBytes(UTF_8);
+        byte[] payload = requireNonNullElseGet(row.getBytes(8), () -> json == null ? TOO_LARGE : json.getBytes(UTF_8));
         Measured measured = new Measured(time.toEpochMilli(), arrived.toEpochMilli());
         Recorded message = new Recorded(source, row.getString(6), ByteBuffer.wrap(payload), location, measured);
         if (segment.isOfFeed()) {

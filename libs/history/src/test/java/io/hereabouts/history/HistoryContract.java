@@ -500,6 +500,15 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldReturnAPayloadWithAFailedSensorAsItWasPublished() throws Exception {
+        new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "[nan]")).recordWith(FLEET);
+
+        assertThat(track(VAN, TimeRange.ALL, 10))
+                .extracting(TrackPoint::json, TrackPoint::rawPayload)
+                .containsExactly(tuple(null, UTF_8.encode("[nan]")));
+    }
+
+    @Test
     void shouldAverageALevelOverTime() throws Exception {
         Partition log = new Partition();
         report(log, "fleet/bay", -600, "{'occupied': true}");

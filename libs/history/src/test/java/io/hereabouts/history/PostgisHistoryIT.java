@@ -267,4 +267,15 @@ class PostgisHistoryIT extends HistoryContract {
                         "SELECT payload ->> 'event', seconds FROM history.events JOIN history.visits USING (entity)"))
                 .isEqualTo("exit|90");
     }
+
+    @Test
+    void shouldShowTheValuesBesideAFailedSensorInTheView() throws Exception {
+        String sent = "{\"temp\": 35, \"hum\": nan}";
+        new Partition()
+                .add(NOON, VAN, Publications.fix("fleet/7", NOON, 1, sent))
+                .recordWith(FLEET);
+
+        assertThat(postgis.sql("SELECT payload, convert_from(raw_payload, 'UTF8') FROM history.messages"))
+                .isEqualTo("{\"hum\": null, \"temp\": 35}|" + sent);
+    }
 }
