@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description = {
             "Shows recorded tracks, visits, values and events.",
-            "The command asks the console over HTTP. Visits and events are always recorded, and everything else needs"
-                    + " a rule under 'history'. See docs/guides/history.md."
+            "The command asks the console over HTTP. Positions, visits and events are always recorded. Other readings"
+                    + " need a rule under 'history'. See docs/guides/history.md."
         },
         subcommands = {
             HistoryCommand.Track.class,

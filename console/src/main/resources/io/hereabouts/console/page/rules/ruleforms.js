@@ -465,7 +465,7 @@ export const FORMS = {
         key: 'history',
         title: 'Record history',
         guide: 'docs/guides/history.md',
-        example: 'Keep positions and values, for tracks and charts.',
+        example: 'Keep readings for charts, or positions for another time.',
         name: 'history',
         fields: [
             { ...TOPIC, hint: 'Recording begins with the oldest message that Kafka still has.' },
