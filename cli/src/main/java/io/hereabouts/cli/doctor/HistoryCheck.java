@@ -44,27 +44,33 @@ final class HistoryCheck {
             TopicCatalogue current = topicAdmin.currentCatalogue();
             return examine(
                     new ConsumerGroups(admin),
-                    TopicAdmin.oldestGeneration(admin, current),
+                    TopicAdmin.olderGenerations(admin, current),
                     current,
                     rules.newest().hasHistoryRule());
         }
     }
 
-    private String examine(ConsumerGroups groups, TopicCatalogue oldest, TopicCatalogue current, boolean hasRule)
+    private String examine(ConsumerGroups groups, List<TopicCatalogue> older, TopicCatalogue current, boolean hasRule)
             throws Exception {
         boolean isPostgis = wiring.settings().world().kind() == StackSettings.Kind.POSTGIS;
         String process = isPostgis ? "'hereabouts tracker'" : "'hereabouts console'";
         List<OffsetAndMetadata> commits = new ArrayList<>(groups.commits(current.eventRecorderGroup()));
         boolean recordsMessages = hasRule || wiring.recorder().keepPositionsDays() > 0;
+        long publications = 0;
         if (recordsMessages) {
-            commits.addAll(groups.commits(oldest.recorderGroup()));
+            commits.addAll(groups.commits(current.recorderGroup()));
+            publications = groups.lag(current.recorderGroup(), current.publications());
+            for (TopicCatalogue old : older) {
+                long rest = groups.lag(old.recorderGroup(), old.publications());
+                commits.addAll(rest > 0 ? groups.commits(old.recorderGroup()) : List.of());
+                publications += rest;
+            }
         }
         if (commits.isEmpty()) {
             stateIfRead = hasRule ? Check.State.WARNING : Check.State.SKIPPED;
             return "no recorder has run yet; start " + process + " if you want history";
         }
         long events = groups.lag(current.eventRecorderGroup(), current.events());
-        long publications = recordsMessages ? groups.lag(oldest.recorderGroup(), oldest.publications()) : 0;
         String lag = (recordsMessages ? "lag of " + publications + " in publications and " : "no history rule, lag of ")
                 + events + " in events";
         for (OffsetAndMetadata commit : commits) {
@@ -77,13 +83,9 @@ final class HistoryCheck {
         if (isPostgis && groups.members(current.eventRecorderGroup()).orElse(0) == 0) {
             return warning("no recorder is running, " + lag + "; start " + process);
         }
-        if (recordsMessages && !oldest.equals(current)) {
-            return warning(lag + "; newer publications are not recorded until 'hereabouts topics expand --partitions "
-                    + current.partitions() + "' has finished");
-        }
         Instant due = Instant.now().minus(MAX_DELAY);
         boolean isBehind = groups.isBehind(current.eventRecorderGroup(), current.events(), due)
-                || (recordsMessages && groups.isBehind(oldest.recorderGroup(), oldest.publications(), due));
+                || (recordsMessages && groups.isBehind(current.recorderGroup(), current.publications(), due));
         return isBehind
                 ? warning("the recorder is stopped or more than " + MAX_DELAY.toSeconds() + " s behind, " + lag
                         + "; check that " + process + " runs, and read its log")

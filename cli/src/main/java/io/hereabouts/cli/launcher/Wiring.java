@@ -135,14 +135,7 @@ public record Wiring(
 
     /** Returns a new {@link PartitionExpansion} with these arguments, which the caller must close. */
     public PartitionExpansion expansion(Set<String> ignoredEdges, Duration timeout, Consumer<String> progress) {
-        return new PartitionExpansion(
-                kafka, topics, router.edgeTimeout(), this::hasHistoryRule, ignoredEdges, timeout, progress);
-    }
-
-    private boolean hasHistoryRule() {
-        try (RulesStore rules = new RulesStore(kafka, topics)) {
-            return rules.newest().hasHistoryRule();
-        }
+        return new PartitionExpansion(kafka, topics, router.edgeTimeout(), ignoredEdges, timeout, progress);
     }
 
     /** Returns a new monitor, which the caller must close. */

@@ -118,7 +118,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         List<Acl> acls = List.of(
                 Acl.topic(
                         current.publications(),
-                        "The expansion sets max.message.bytes=0 on this topic, and later deletes it.",
+                        "The expansion sets max.message.bytes=0 on this topic. A resolver deletes it once it is empty.",
                         "AlterConfigs",
                         "Delete"),
                 Acl.topic(current.filters(), deletes, "Delete"),

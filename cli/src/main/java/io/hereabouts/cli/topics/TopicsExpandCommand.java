@@ -121,6 +121,6 @@ final class TopicsExpandCommand implements Callable<Integer> {
         out.println("  2. switch publishers to " + next + ", once all interests of all edges are active in it");
         out.println("  3. switch routers once " + now.current() + " is fully routed");
         out.println("  4. copy the state of the trackers once they have finished it");
-        out.println("  5. delete its Kafka topics once its history is recorded");
+        out.println("  5. delete its Kafka topics, except its publications, which stay for their retention");
     }
 }

@@ -151,9 +151,7 @@ final class BatchWriter {
      */
     void write(List<ConsumerRecord<byte[], byte[]>> records, Map<Integer, Progress> reached)
             throws HistoryException, InterruptedException {
-        Map<Integer, Map<TopicFilter, Long>> offsets = checkpoints.stream()
-                .collect(Collectors.groupingBy(
-                        Checkpoint::partition, Collectors.toMap(Checkpoint::filter, Checkpoint::offset)));
+        Map<Integer, Map<TopicFilter, Long>> offsets = Checkpoint.offsetsOf(checkpoints);
         List<Decoded> decoded = new ArrayList<>(records.size());
         for (ConsumerRecord<byte[], byte[]> record : records) {
             Map<TopicFilter, Long> next = requireNonNull(offsets.get(record.partition()));

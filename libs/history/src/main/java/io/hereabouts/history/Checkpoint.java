@@ -5,8 +5,10 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
@@ -30,6 +32,13 @@ record Checkpoint(int partition, TopicFilter filter, long offset, int leaderEpoc
                         row.getLong(3),
                         row.getInt(4),
                         sql.time(row, 5)));
+    }
+
+    /** Returns the offsets of checkpoints, by partition and topic filter. */
+    static Map<Integer, Map<TopicFilter, Long>> offsetsOf(List<Checkpoint> checkpoints) {
+        return checkpoints.stream()
+                .collect(Collectors.groupingBy(
+                        Checkpoint::partition, Collectors.toMap(Checkpoint::filter, Checkpoint::offset)));
     }
 
     /** Stores those of the checkpoints whose partition and topic filter have none yet. */

@@ -3,8 +3,10 @@ package io.hereabouts.history;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import static java.util.Objects.requireNonNull;
 
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.rules.store.RulesFollower;
+import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -129,19 +132,48 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         return List.copyOf(byFilter.values());
     }
 
-    private void reconcile() throws ExecutionException, InterruptedException {
+    private void reconcile() throws HistoryException, ExecutionException, InterruptedException {
         TopicCatalogue current = config.topics().at(generations.now().current());
         events.follow(describe(current.events(), current.eventRecorderGroup(), List.of(eventsRule)), () -> false);
         List<HistoryRule> wanted = currentRules();
         if (wanted.isEmpty()) {
             messages.close();
             messages.monitor.onProgress(Optional.empty());
-        } else {
-            TopicCatalogue oldest = TopicAdmin.oldestGeneration(admin, current);
-            messages.follow(
-                    describe(oldest.publications(), oldest.recorderGroup(), wanted),
-                    () -> !generations.now().published().equals(oldest.generation()));
+            return;
         }
+        // The generations are recorded in their order, so a new rule takes the recorder back to the oldest one.
+        for (TopicCatalogue older : TopicAdmin.olderGenerations(admin, current)) {
+            RecordedTopic closed = describe(older.publications(), older.recorderGroup(), wanted);
+            if (needsRecording(closed)) {
+                messages.follow(closed, () -> true);
+                return;
+            }
+        }
+        messages.follow(
+                describe(current.publications(), current.recorderGroup(), wanted),
+                () -> !generations.now().published().equals(current.generation()));
+    }
+
+    /** Returns whether any rule has not reached the end of a Kafka topic that is closed for writes. */
+    private boolean needsRecording(RecordedTopic closed)
+            throws HistoryException, ExecutionException, InterruptedException {
+        Map<Integer, Map<TopicFilter, Long>> recorded;
+        try {
+            recorded = Checkpoint.offsetsOf(database.read(sql -> Checkpoint.load(sql, closed)));
+        } catch (HistoryException e) {
+            if (messages.topic != null) {
+                throw e;
+            }
+            // Only a running consumer reports the failure of the database.
+            return true;
+        }
+        return new ConsumerGroups(admin)
+                .offsets(closed.group(), closed.name()).entrySet().stream().anyMatch(partition -> {
+                    Map<TopicFilter, Long> next = recorded.getOrDefault(partition.getKey(), Map.of());
+                    ConsumerGroups.Offsets log = partition.getValue();
+                    return closed.rules().stream()
+                            .anyMatch(rule -> next.getOrDefault(rule.topic(), log.start()) < log.end());
+                });
     }
 
     private RecordedTopic describe(String name, String group, List<HistoryRule> wanted)

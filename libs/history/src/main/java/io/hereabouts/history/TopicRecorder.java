@@ -126,7 +126,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
     @Override
     public void onError(RuntimeException error) {
         writer = null;
-        // Outages of Kafka are logged by the process, and a deleted Kafka topic ends each partition expansion.
+        // Outages of Kafka are logged by the process, and the Kafka topic of an old generation may be deleted.
         if (!(error instanceof RetriableException)) {
             monitor.onFailure(error.toString());
         }

@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A periodic task that finds expired edges and starts an {@link EdgeRemoval} for each of them.
+ * A periodic task that finds expired edges and starts an {@link EdgeRemoval} for each of them. Each scan also runs
+ * the {@link GenerationExpiry}.
  *
  * <p>The task runs in the resolver that owns partition 0 of the Kafka topic {@code interests}. Therefore only one
  * instance runs in a cluster, and another resolver takes over if the owner dies. It runs in a resolver because a
@@ -48,6 +49,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
 
     private final EdgesLog log;
     private final Supplier<EdgeRemoval> newRemoval;
+    private final GenerationExpiry generations;
     private final Duration expiry;
     private final MeterRegistry meters;
     private final BooleanSupplier isOwner;
@@ -77,11 +79,13 @@ public final class EdgeExpiry implements TopicFollower.Task {
     private EdgeExpiry(
             EdgesLog log,
             Supplier<EdgeRemoval> newRemoval,
+            GenerationExpiry generations,
             Duration expiry,
             MeterRegistry meters,
             BooleanSupplier isOwner) {
         this.log = log;
         this.newRemoval = newRemoval;
+        this.generations = generations;
         this.expiry = expiry;
         this.meters = meters;
         this.isOwner = isOwner;
@@ -118,7 +122,8 @@ public final class EdgeExpiry implements TopicFollower.Task {
             BooleanSupplier isOwner) {
         EdgesLog log = new EdgesLog(kafka, "hereabouts-edge-expiry", topics);
         Supplier<EdgeRemoval> newRemoval = () -> new EdgeRemoval(kafka, topics, resolverGroup, expiry, log, meters);
-        TopicFollower follower = log.follower(new EdgeExpiry(log, newRemoval, expiry, meters, isOwner));
+        GenerationExpiry generations = new GenerationExpiry(kafka, topics);
+        TopicFollower follower = log.follower(new EdgeExpiry(log, newRemoval, generations, expiry, meters, isOwner));
         follower.start();
         return follower;
     }
@@ -137,6 +142,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
         if (System.nanoTime() - scannedAt > scanIntervalNanos && isOwner.getAsBoolean()) {
             scannedAt = System.nanoTime();
             scan(removal);
+            generations.scan();
         }
     }
 
@@ -147,6 +153,7 @@ public final class EdgeExpiry implements TopicFollower.Task {
 
     @Override
     public void onStop(@Nullable Throwable cause) {
+        generations.close();
         reset();
     }
 

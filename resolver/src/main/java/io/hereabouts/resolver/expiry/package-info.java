@@ -1,5 +1,5 @@
 /**
- * Finds edges whose lease has expired, and removes their state from Kafka. Start reading at
+ * Removes from Kafka the state of edges whose lease has expired, and what is left of old generations. Start reading at
  * {@link io.hereabouts.resolver.expiry.EdgeExpiry}.
  */
 @NullMarked

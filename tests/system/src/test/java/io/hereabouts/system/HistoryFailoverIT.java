@@ -3,13 +3,14 @@ package io.hereabouts.system;
 import static com.hivemq.client.mqtt.datatypes.MqttQos.AT_LEAST_ONCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
@@ -32,8 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,8 @@ class HistoryFailoverIT {
             collections:
               districts: {geofences: {stages: [{categories: [district]}]}, detect: 'enter,exit'}
               quiet: {geofences: {stages: [{categories: [district]}]}, detect: cross}
-            history: {buses: {topic: 'buses/#'}, sensors: {topic: 'sensors/#'}}
+            history:
+              buses: {topic: 'buses/#'}
             """;
 
     private record Visit(String entity, String geofence, Instant entered, Optional<Instant> left) {}
@@ -170,12 +172,8 @@ class HistoryFailoverIT {
         long ends = System.nanoTime() + outage.toNanos();
         input.part(1, 4).replay(cluster, directory);
         awaitLiveDeliveryAndEvent(input, "van/before");
-        try (var expansion = stack.wiring().expansion(Set.of(), Duration.ofSeconds(1), line -> {})) {
-            // An earlier step may time out too. The next attempt then resumes the expansion.
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThatThrownBy(() -> expansion.to(3))
-                            .isInstanceOf(TimeoutException.class)
-                            .hasMessageContainingAll("the recorder to finish", "delete that Kafka topic"));
+        try (var expansion = stack.wiring().expansion(Set.of(), TIMEOUT, line -> {})) {
+            expansion.to(3);
         }
         input.part(2, 4).replay(cluster, directory);
         await().atMost(outage.plus(TIMEOUT)).until(() -> System.nanoTime() - ends >= 0);
@@ -196,7 +194,13 @@ class HistoryFailoverIT {
         }
         assertThat(steps).as("a second copy would overwrite newer state").noneMatch(step -> step.startsWith("copied"));
         input.part(3, 4).replay(cluster, directory);
+        awaitRecorded();
+        // The recorder has left the first generation, which has half of the messages of this rule.
+        cluster.applyRules(RULES + "  sensors: {topic: 'sensors/#'}");
+        await().atMost(TIMEOUT)
+                .until(() -> get("history/track/none").at("/recording/rules").size() == 2);
         assertHistoryEquals(input);
+        endRetentionOfFirstGeneration();
 
         // The tracker detects the same events again only after it has forgotten the buses.
         api.expect(200, "POST", "state/forget", "{'prefix': 'bus/'}");
@@ -211,6 +215,17 @@ class HistoryFailoverIT {
                 .untilAsserted(() -> assertThat(visits("districts")).isEmpty());
         assertThat(get("history/visits?collection=districts").findValuesAsText("entity"))
                 .containsExactly("van/before", "van/after");
+    }
+
+    private void endRetentionOfFirstGeneration() throws Exception {
+        String old = cluster.topics.publications();
+        try (Admin admin = Admin.create(cluster.kafka.base("test"))) {
+            admin.deleteRecords(Maps.toMap(TopicAdmin.partitions(old, 2), all -> RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+            await().atMost(TIMEOUT)
+                    .until(() -> TopicAdmin.partitionsOf(admin, old).isEmpty());
+        }
     }
 
     private void assertHistoryEquals(HistoryInput input) throws Exception {
@@ -253,8 +268,8 @@ class HistoryFailoverIT {
                     .until(() -> groups.trackers(cluster.topics.at(new Generation(2, 3)))
                                     .lag()
                             == 0);
-            // The recorder can rejoin its deleted group before it notices that the Kafka topic is gone.
             await("the recorder to leave the old consumer group")
+                    .atMost(TIMEOUT)
                     .until(() -> groups.members(cluster.topics.recorderGroup()).orElse(0) == 0);
         }
         Instant now = Instant.now();

@@ -128,7 +128,7 @@ class PartitionExpansionIT {
             assertThat(groups()).containsExactlyInAnyOrder("router.g4", "resolver.g4");
             load.verify();
             TopicAdmin admin = cluster.add(new TopicAdmin(cluster.kafka, cluster.topics));
-            assertThat(admin.partitionsOf(cluster.topics.publications())).isEmpty();
+            assertThat(admin.partitionsOf(cluster.topics.publications())).contains(2);
             assertThat(admin.partitionsOf(cluster.topics.filters())).isEmpty();
             assertThat(admin.check(admin.currentCatalogue().fixed())).isEmpty();
         }

@@ -6,7 +6,6 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicRefusedException;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -170,11 +169,9 @@ final class GenerationAdmin implements AutoCloseable {
         }
     }
 
-    /** Returns whether any of the generation's Kafka topics exists. */
-    boolean exists(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        Set<String> there = admin.listTopics().names().get();
-        return there.contains(topics.trackerChangelog().name())
-                || topics.ofGeneration().stream().map(TopicSpec::name).anyMatch(there::contains);
+    /** Returns whether any of these Kafka topics exists. */
+    boolean existsAnyTopic(List<String> topics) throws ExecutionException, InterruptedException {
+        return admin.listTopics().names().get().stream().anyMatch(topics::contains);
     }
 
     OptionalInt partitionsOf(String topic) throws ExecutionException, InterruptedException {
@@ -182,18 +179,8 @@ final class GenerationAdmin implements AutoCloseable {
     }
 
     /** Returns whether any of these consumer groups exists, with or without members. */
-    boolean existsAny(List<String> groups) throws ExecutionException, InterruptedException {
+    boolean existsAnyGroup(List<String> groups) throws ExecutionException, InterruptedException {
         return admin.listGroups().all().get().stream().anyMatch(group -> groups.contains(group.groupId()));
-    }
-
-    /** Deletes the generation's Kafka topics. */
-    void delete(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        for (String topic : List.of(
-                topics.filters(),
-                topics.publications(),
-                topics.trackerChangelog().name())) {
-            deleteTopic(topic);
-        }
     }
 
     void deleteTopic(String topic) throws ExecutionException, InterruptedException {
@@ -206,8 +193,8 @@ final class GenerationAdmin implements AutoCloseable {
     }
 
     /**
-     * Deletes a consumer group whose Kafka topics have been deleted. If the group still has members, tries to remove
-     * them and returns false, so that the caller can retry.
+     * Deletes a consumer group of an obsolete generation. If the group still has members, tries to remove them and
+     * returns false, so that the caller can retry.
      */
     boolean deleteGroup(String group) throws ExecutionException, InterruptedException {
         try {

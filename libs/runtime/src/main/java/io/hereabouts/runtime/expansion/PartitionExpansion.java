@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -35,6 +34,9 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>When the old generation has been routed completely, routers start to route the new generation.
  * </ol>
  *
+ * <p>The old {@code publications} is not deleted, so that the recorder can finish it, and a later history rule finds
+ * its messages. A resolver deletes that Kafka topic when its retention has ended.
+ *
  * <p>The progress is stored in the Kafka topic {@code generations}, so the same call resumes an expansion that was
  * killed. Not thread-safe, and only one expansion may run on a system at a time.
  */
@@ -47,7 +49,6 @@ public final class PartitionExpansion implements AutoCloseable {
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
     private final Duration edgeTimeout;
-    private final BooleanSupplier recordsHistory;
     private final Set<String> ignoredEdges;
     private final Duration timeout;
     private final Consumer<String> progress;
@@ -58,7 +59,6 @@ public final class PartitionExpansion implements AutoCloseable {
      * Connects to Kafka, without changing anything.
      *
      * @param edgeTimeout the time without a heartbeat after which an edge is reported as silent
-     * @param recordsHistory tells whether the rules currently have a history rule, whose recorder must be waited for
      * @param ignoredEdges the ids of edges that the expansion does not wait for, because they will never write again
      * @param timeout the maximum duration of each step
      * @param progress receives a line for each completed step, and for each long wait
@@ -67,14 +67,12 @@ public final class PartitionExpansion implements AutoCloseable {
             KafkaConnection kafka,
             TopicCatalogue topics,
             Duration edgeTimeout,
-            BooleanSupplier recordsHistory,
             Set<String> ignoredEdges,
             Duration timeout,
             Consumer<String> progress) {
         this.kafka = kafka;
         this.topics = topics;
         this.edgeTimeout = edgeTimeout;
-        this.recordsHistory = recordsHistory;
         this.ignoredEdges = Set.copyOf(ignoredEdges);
         this.timeout = timeout;
         this.progress = progress;
@@ -141,7 +139,7 @@ public final class PartitionExpansion implements AutoCloseable {
         // The expansion must not remove a leftover older generation, because the trackers' state may not have been
         // copied from it.
         for (Generation older : obsolete(current, current.number())) {
-            if (admin.exists(topics.at(older))) {
+            if (admin.existsAnyTopic(topicsToDelete(older, current))) {
                 throw new IllegalArgumentException(current + " is already in use: the expansion can only be"
                         + " finished, with --partitions " + current.partitions());
             }
@@ -156,7 +154,7 @@ public final class PartitionExpansion implements AutoCloseable {
             throw new IllegalArgumentException("no expansion is under way: there is only " + current);
         }
         for (Generation generation : left) {
-            remove(generation);
+            remove(generation, current);
         }
         progress.accept("there is only " + current);
     }
@@ -218,7 +216,7 @@ public final class PartitionExpansion implements AutoCloseable {
         Generation next = now.next().orElseThrow();
         TopicCatalogue old = topics.at(now.current());
         awaitEdges("that still write to " + old.publications(), lease -> lease.generation() >= next.number());
-        if (admin.exists(old)) {
+        if (admin.partitionsOf(old.publications()).isPresent()) {
             awaitQuiescence(old);
             admin.closeForWrites(old);
             progress.accept(old.publications() + " is closed for writes");
@@ -249,17 +247,14 @@ public final class PartitionExpansion implements AutoCloseable {
         for (Generation generation : obsolete(now.current(), now.highest())) {
             TopicCatalogue old = topics.at(generation);
             OptionalInt partitions = admin.partitionsOf(old.publications());
-            if (generation.number() < now.current().number() && partitions.isPresent()) {
-                // The deletion of filters starts the trackers on the new generation. A second copy of the old state
-                // would then overwrite their changes.
-                if (admin.partitionsOf(old.filters()).isPresent()) {
-                    migrateTrackerState(new Generation(generation.number(), partitions.getAsInt()), now.current());
-                    awaitMembersLeft(generation);
-                    admin.deleteTopic(old.filters());
-                }
-                awaitRecorder(old);
+            // The deletion of filters starts the trackers on the new generation. A second copy of the old state would
+            // then overwrite their changes.
+            if (generation.number() < now.current().number()
+                    && partitions.isPresent()
+                    && admin.partitionsOf(old.filters()).isPresent()) {
+                migrateTrackerState(new Generation(generation.number(), partitions.getAsInt()), now.current());
             }
-            remove(generation);
+            remove(generation, now.current());
         }
     }
 
@@ -284,36 +279,31 @@ public final class PartitionExpansion implements AutoCloseable {
                 records -> progress.accept("copied " + records + " records of the trackers' state"));
     }
 
-    /** Waits until the old generation is in the history. Deliveries and events do not wait for this step. */
-    private void awaitRecorder(TopicCatalogue old) throws ExecutionException, InterruptedException, TimeoutException {
-        if (!recordsHistory.getAsBoolean()) {
-            return;
-        }
-        await(
-                "the recorder to finish " + old.publications(),
-                () -> admin.partitionsOf(old.publications()).isEmpty() || admin.lag(old.recorderGroup(), old) == 0,
-                () -> "; deliveries and events continue. Run 'hereabouts doctor' to check the recorder and its"
-                        + " database, or delete that Kafka topic to leave its remaining publications out of the"
-                        + " history");
-    }
-
-    /** Waits for the routers, resolvers and trackers. The recorders leave only when the publications are deleted. */
-    private void awaitMembersLeft(Generation generation)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        for (String group : groups(generation)) {
-            if (!group.equals(topics.at(generation).recorderGroup())) {
-                await("the members of consumer group " + group + " to leave", () -> admin.isEmpty(group));
-            }
-        }
+    /** Returns the Kafka topics of an obsolete generation, except the publications of one that has been in use. */
+    private List<String> topicsToDelete(Generation generation, Generation current) {
+        TopicCatalogue names = topics.at(generation);
+        String changelog = names.trackerChangelog().name();
+        return generation.number() < current.number()
+                ? List.of(names.filters(), changelog)
+                : List.of(names.filters(), names.publications(), changelog);
     }
 
     /** Deletes the Kafka topics and the consumer groups of a generation, after the groups' members have left. */
-    private void remove(Generation generation) throws ExecutionException, InterruptedException, TimeoutException {
-        TopicCatalogue gone = topics.at(generation);
-        if (admin.exists(gone)) {
-            awaitMembersLeft(generation);
-            admin.delete(gone);
-            progress.accept("removed " + gone.publications() + " and " + gone.filters());
+    private void remove(Generation generation, Generation current)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        List<String> unused = topicsToDelete(generation, current);
+        if (admin.existsAnyTopic(unused)) {
+            for (String group : groups(generation)) {
+                await("the members of consumer group " + group + " to leave", () -> admin.isEmpty(group));
+            }
+            for (String topic : unused) {
+                admin.deleteTopic(topic);
+            }
+            TopicCatalogue gone = topics.at(generation);
+            progress.accept("removed " + gone.filters()
+                    + (unused.contains(gone.publications())
+                            ? " and " + gone.publications()
+                            : "; " + gone.publications() + " stays for the history until its retention ends"));
         }
         for (String group : groups(generation)) {
             // The deletion is retried, because a process that was just starting may have joined the group.
@@ -323,14 +313,14 @@ public final class PartitionExpansion implements AutoCloseable {
 
     /**
      * Returns the generations up to number {@code highest}, other than the current one, that still have Kafka topics or
-     * consumer groups.
+     * consumer groups to delete.
      */
     private List<Generation> obsolete(Generation current, int highest) throws ExecutionException, InterruptedException {
         List<Generation> left = new ArrayList<>();
         for (int number = 1; number <= highest; number++) {
             // The number of partitions is a placeholder. The names of a generation depend only on its number.
             Generation other = new Generation(number, current.partitions());
-            if (!other.equals(current) && (admin.exists(topics.at(other)) || admin.existsAny(groups(other)))) {
+            if (!other.equals(current) && (admin.existsAnyTopic(topicsToDelete(other, current)) || admin.existsAnyGroup(groups(other)))) {
                 left.add(other);
             }
         }
@@ -339,7 +329,7 @@ public final class PartitionExpansion implements AutoCloseable {
 
     private List<String> groups(Generation generation) {
         TopicCatalogue names = topics.at(generation);
-        return List.of(names.routerGroup(), names.resolverGroup(), names.trackerGroup(), names.recorderGroup());
+        return List.of(names.routerGroup(), names.resolverGroup(), names.trackerGroup());
     }
 
     private void awaitEdges(String who, Predicate<Lease> isDone)

@@ -400,31 +400,36 @@ public final class TopicAdmin implements AutoCloseable {
     }
 
     /**
-     * Returns the names of the Kafka topics in the oldest generation whose {@code publications} still exists. That is
-     * the current generation, except at the end of a partition expansion. Thread-safe.
+     * Returns the names of the Kafka topics in the earlier generations whose {@code publications} still exists, the
+     * oldest first. A partition expansion closes that Kafka topic for writes, and leaves it for the history until its
+     * retention ends. Thread-safe.
      */
-    public static TopicCatalogue oldestGeneration(Admin admin, TopicCatalogue current)
+    public static List<TopicCatalogue> olderGenerations(Admin admin, TopicCatalogue current)
             throws InterruptedException, ExecutionException {
+        List<TopicCatalogue> older = new ArrayList<>();
         for (int number = 1; number < current.generation().number(); number++) {
             // The names of the Kafka topics do not depend on the partition count, so 1 serves as a placeholder.
             Optional<Integer> partitions =
                     partitionsOf(admin, current.at(new Generation(number, 1)).publications());
             if (partitions.isPresent()) {
-                return current.at(new Generation(number, partitions.get()));
+                older.add(current.at(new Generation(number, partitions.get())));
             }
         }
-        return current;
+        return older;
     }
 
     /**
      * Returns the names of the Kafka topics in the generation that has the trackers' state. A partition expansion
-     * deletes the old {@code filters} when it has copied that state, but may keep the old {@code publications} for the
-     * recorder. Thread-safe.
+     * deletes the old {@code filters} when it has copied that state. Thread-safe.
      */
     public static TopicCatalogue trackedGeneration(Admin admin, TopicCatalogue current)
             throws InterruptedException, ExecutionException {
-        TopicCatalogue oldest = oldestGeneration(admin, current);
-        return oldest.equals(current) || describe(admin, oldest.filters()).isEmpty() ? current : oldest;
+        for (TopicCatalogue older : olderGenerations(admin, current)) {
+            if (describe(admin, older.filters()).isPresent()) {
+                return older;
+            }
+        }
+        return current;
     }
 
     private static Optional<TopicDescription> describe(Admin admin, String topic)

@@ -32,7 +32,7 @@ class GenerationAdminIT {
                     KafkaConsumer<byte[], byte[]> late = new KafkaConsumer<>(settings)) {
                 late.subscribe(List.of(topics.publications()));
                 await().until(() -> !late.poll(Duration.ofMillis(100)).isEmpty());
-                admin.delete(topics);
+                admin.deleteTopic(topics.publications());
                 // The broker accepts commits until it has learned of the deletion from the controller.
                 await().until(() -> !late.listTopics().containsKey(topics.publications()));
                 CompletableFuture<Void> commit = Background.run(late::commitSync);
