@@ -11,6 +11,7 @@ import com.google.common.primitives.Ints;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
+import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.RecordingStatus;
@@ -135,16 +136,15 @@ public final class PastStates {
         VisibleStates rows = loaded.table.visibleIn(caller.state());
         Instant since = selection.range().from();
         RecordingStatus recording = RecordingStatus.of(loaded.coverage.periods(), Instant.now());
-        Instant start = loaded.coverage.periods().since();
-        List<TimeRange> gaps = recording.notRecorded().stream()
-                .filter(gap -> warnsBeforeStart
-                        || start == null
-                        || gap.to().isAfter(start)
-                        || gap.to().isAfter(selection.at()))
-                .toList();
+        List<TimeRange> gaps = gapsIn(loaded.coverage.periods(), selection.at(), warnsBeforeStart);
         RecordingStatus warned = new RecordingStatus(
                 recording.until(), recording.lagSeconds(), recording.rules(), recording.positions(), gaps);
         List<String> warnings = new ArrayList<>(warned.warnings(/* needsRule= */ !recording.positions()));
+        List<TimeRange> withoutReadings = gapsIn(loaded.coverage.readings(), selection.at(), warnsBeforeStart);
+        if (gaps.isEmpty() && !withoutReadings.isEmpty()) {
+            TimeRange first = withoutReadings.getFirst();
+            warnings.add("only positions were recorded from " + first.from() + " to " + first.to());
+        }
         if (warnings.isEmpty() && Iterables.isEmpty(rows.rowsFrom(""))) {
             warnings.add("no message was recorded from " + since + " to " + selection.at()
                     + (selection.maxAge() == null ? "; a higher max-age looks further back" : " within max-age"));
@@ -164,6 +164,16 @@ public final class PastStates {
                 .put("since", Timestamps.format(since.toEpochMilli()))
                 .putPOJO("recording", recording);
         return new StateView(caller, rows, loaded.join, members, warnings);
+    }
+
+    private static List<TimeRange> gapsIn(Coverage coverage, Instant at, boolean warnsBeforeStart) {
+        Instant start = coverage.since();
+        return coverage.notRecorded().stream()
+                .filter(gap -> warnsBeforeStart
+                        || start == null
+                        || gap.to().isAfter(start)
+                        || gap.to().isAfter(at))
+                .toList();
     }
 
     /** Returns the positions at a past time, for queries that follow an entity. */

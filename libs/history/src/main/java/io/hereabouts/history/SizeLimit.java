@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces {@code history.max-bytes} by deleting the oldest rows of the largest recording, so that a flood on one topic
- * filter does not displace the history of the others. Events, visits and removals count as one recording.
+ * filter does not displace the history of the others. Events, visits and removals count as one recording. Positions
+ * give way first while they take more than a tenth of the limit, because nobody has asked for them.
  *
  * <p>The database measures the size of a segment; see {@link Dialect#load}. The size of events is estimated when they
  * are written, because they are deleted row by row, and a table in PostgreSQL does not shrink then. Stateless.
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class SizeLimit {
     /** A segment is closed at this fraction of the limit, so that dropping it deletes only a part of a busy day. */
     private static final int SEGMENTS = 20;
+
+    /** The positions that no rule selects displace other history only up to this fraction of the limit. */
+    private static final int POSITIONS_SHARE = 10;
 
     /** The bytes of a removal's other columns, its row header and its two index entries. */
     private static final int REMOVAL_OVERHEAD = 110;
@@ -67,12 +71,11 @@ final class SizeLimit {
     /** Deletes one segment or some events. Returns false, and deletes nothing, if the history is within the limit. */
     static boolean deleteSome(Sql sql, long maxBytes) throws SQLException {
         // The candidates are read before the sizes. Otherwise two recorders could each delete for the same excess.
-        List<Long> segments = sql.list(
-                new Select("id", "segments")
-                        .where("bytes > 0 AND topic_filters = (SELECT topic_filters FROM segments"
-                                + " GROUP BY topic_filters ORDER BY sum(bytes) DESC LIMIT 1)")
-                        .then("ORDER BY last_arrived, id LIMIT 1"),
-                row -> row.getLong(1));
+        List<Long> largest = oldestSegment(
+                sql,
+                "topic_filters = (SELECT topic_filters FROM segments"
+                        + " GROUP BY topic_filters ORDER BY sum(bytes) DESC LIMIT 1)");
+        List<Long> positions = oldestSegment(sql, "topic_filters = ?", Recording.POSITIONS.value());
         List<Instant> hours = sql.list(
                 new Select("arrived", "event_sizes").then("ORDER BY arrived LIMIT 1"), row -> sql.time(row, 1));
         LongSummaryStatistics messages = new LongSummaryStatistics();
@@ -82,7 +85,9 @@ final class SizeLimit {
         if (messages.getSum() + events <= maxBytes) {
             return false;
         }
-        if (events > messages.getMax() && !hours.isEmpty()) {
+        Select ofPositions = new Select("sum(bytes)", "segments").where("topic_filters = ?", Recording.POSITIONS.value());
+        boolean hasManyPositions = sql.number(ofPositions) > maxBytes / POSITIONS_SHARE;
+        if (!hasManyPositions && events > messages.getMax() && !hours.isEmpty()) {
             Instant end = hours.get(0).plus(1, ChronoUnit.HOURS);
             Recording.markDeleted(sql, List.of(Recording.EVENTS), end);
             if (!Removals.deleteEarly(sql, end)) {
@@ -90,6 +95,7 @@ final class SizeLimit {
             }
             return true;
         }
+        List<Long> segments = hasManyPositions ? positions : largest;
         for (MessageSegment segment : MessageSegment.all(sql)) {
             if (segments.contains(segment.id())) {
                 MessageTables.drop(sql, segment);
@@ -98,5 +104,14 @@ final class SizeLimit {
             }
         }
         return true;
+    }
+
+    /** Returns the id of the oldest segment that meets a condition, or no id. */
+    private static List<Long> oldestSegment(Sql sql, String condition, Object... values) throws SQLException {
+        return sql.list(
+                new Select("id", "segments")
+                        .where("bytes > 0 AND " + condition, values)
+                        .then("ORDER BY last_arrived, id LIMIT 1"),
+                row -> row.getLong(1));
     }
 }

@@ -136,6 +136,7 @@ final class SnapshotSearch {
         List<Recording> recordings =
                 Recording.all(sql).stream().filter(each -> !each.isEvents()).toList();
         return new SnapshotCoverage(
+                Coverage.load(sql, recordings, /* needsReadings= */ false, replays(), range, now),
                 Coverage.load(sql, recordings, /* needsReadings= */ true, replays(), range, now),
                 recordings.stream().map(Recording::filter).toList(),
                 incompleteEntities);

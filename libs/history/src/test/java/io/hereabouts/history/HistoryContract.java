@@ -1990,6 +1990,10 @@ abstract class HistoryContract {
                         .notRecorded())
                 .as("the readings from before the rule")
                 .containsExactly(new TimeRange(day(0), day(1)));
+        var selection = new SnapshotSelection(day(1), null, new EntityPattern("", /* prefix= */ true), null);
+        SnapshotCoverage past = queries.snapshot(selection, day(2), (id, state) -> {});
+        assertThat(past.periods().notRecorded()).isEmpty();
+        assertThat(past.readings().notRecorded()).containsExactly(new TimeRange(day(0), day(1)));
 
         Recorder.deleteExpired(database, day(9));
         assertThat(payloads(VAN)).as("older than the rule").containsExactly("0");
@@ -2014,6 +2018,21 @@ abstract class HistoryContract {
         assertThat(payloads("bike/1")).containsExactly("1");
         assertThat(Recorder.trim(database, 1)).isTrue();
         assertThat(countMessages()).isZero();
+    }
+
+    @Test
+    void shouldDeletePositionsBeforeTheLargerHistoryOfARule() throws Exception {
+        Partition log = new Partition().add(day(3), "bike/1", fix("bikes/1", day(3), 1, "1"));
+        for (int day = 0; day < 3; day++) {
+            log.add(day(day), VAN, fix("fleet/7", day(day), 1, "1"));
+        }
+        log.recordWith(POSITIONS, FLEET);
+        long bytes = database.read(sql -> sql.number(new Select("sum(bytes)", "segments")));
+
+        assertThat(Recorder.trim(database, bytes - 1)).isTrue();
+
+        assertThat(payloads(VAN)).hasSize(3);
+        assertThat(payloads("bike/1")).isEmpty();
     }
 
     private long countMessages() throws HistoryException {
