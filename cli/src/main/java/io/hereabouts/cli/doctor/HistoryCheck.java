@@ -55,16 +55,19 @@ final class HistoryCheck {
         boolean isPostgis = wiring.settings().world().kind() == StackSettings.Kind.POSTGIS;
         String process = isPostgis ? "'hereabouts tracker'" : "'hereabouts console'";
         List<OffsetAndMetadata> commits = new ArrayList<>(groups.commits(current.eventRecorderGroup()));
-        boolean recordsMessages = hasRule || wiring.recorder().keepPositionsDays() > 0;
-        long publications = 0;
-        if (recordsMessages) {
-            commits.addAll(groups.commits(current.recorderGroup()));
-            publications = groups.lag(current.recorderGroup(), current.publications());
-            for (TopicCatalogue old : older) {
-                long rest = groups.lag(old.recorderGroup(), old.publications());
-                commits.addAll(rest > 0 ? groups.commits(old.recorderGroup()) : List.of());
+        List<OffsetAndMetadata> ofMessages = new ArrayList<>(groups.commits(current.recorderGroup()));
+        long publications = groups.lag(current.recorderGroup(), current.publications());
+        for (TopicCatalogue old : older) {
+            long rest = groups.lag(old.recorderGroup(), old.publications());
+            if (rest > 0) {
+                ofMessages.addAll(groups.commits(old.recorderGroup()));
                 publications += rest;
             }
+        }
+        // The recorder can have turned positions off in settings that this command lacks. It then commits nothing.
+        boolean recordsMessages = hasRule || (wiring.recorder().keepPositionsDays() > 0 && !ofMessages.isEmpty());
+        if (recordsMessages) {
+            commits.addAll(ofMessages);
         }
         if (commits.isEmpty()) {
             stateIfRead = hasRule ? Check.State.WARNING : Check.State.SKIPPED;
@@ -88,7 +91,8 @@ final class HistoryCheck {
                 || (recordsMessages && groups.isBehind(current.recorderGroup(), current.publications(), due));
         return isBehind
                 ? warning("the recorder is stopped or more than " + MAX_DELAY.toSeconds() + " s behind, " + lag
-                        + "; check that " + process + " runs, and read its log")
+                        + "; check that " + process + " runs, and read its log. If it cannot keep up with the"
+                        + " positions, give it and this command history.keep-positions=0d")
                 : lag;
     }
 
