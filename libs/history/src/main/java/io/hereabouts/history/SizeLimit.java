@@ -85,7 +85,8 @@ final class SizeLimit {
         if (messages.getSum() + events <= maxBytes) {
             return false;
         }
-        Select ofPositions = new Select("sum(bytes)", "segments").where("topic_filters = ?", Recording.POSITIONS.value());
+        Select ofPositions =
+                new Select("sum(bytes)", "segments").where("topic_filters = ?", Recording.POSITIONS.value());
         boolean hasManyPositions = sql.number(ofPositions) > maxBytes / POSITIONS_SHARE;
         if (!hasManyPositions && events > messages.getMax() && !hours.isEmpty()) {
             Instant end = hours.get(0).plus(1, ChronoUnit.HOURS);

@@ -62,8 +62,8 @@ class RecorderIT {
         String url = "jdbc:postgresql://127.0.0.1:" + network.port() + "/" + postgis.name();
         HistoryDatabase database =
                 started.add(HistoryDatabase.postgis(PostgisConnection.of(url, postgis.user(), postgis.password())));
-        RecorderConfig config =
-                new RecorderConfig(kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 30, 90, Optional.empty());
+        RecorderConfig config = new RecorderConfig(
+                kafka, topics, DescriptorLimits.DEFAULT, Publications.NAMES, 30, 90, Optional.empty());
         List<MeterRegistry> metrics = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
         for (MeterRegistry each : metrics) {
             started.add(Recorder.launch(config, database, each));

@@ -32,7 +32,9 @@ class RecordingStatusTest {
     }
 
     private static List<String> warnings(@Nullable Instant until) {
-        return RecordingStatus.of(new Coverage(Instant.EPOCH, until, List.of("fleet"), /* positions= */ false, List.of()), Instant.EPOCH)
+        return RecordingStatus.of(
+                        new Coverage(Instant.EPOCH, until, List.of("fleet"), /* positions= */ false, List.of()),
+                        Instant.EPOCH)
                 .warnings(/* needsRule= */ true);
     }
 }

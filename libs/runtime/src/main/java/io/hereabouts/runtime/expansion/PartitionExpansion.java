@@ -320,7 +320,8 @@ public final class PartitionExpansion implements AutoCloseable {
         for (int number = 1; number <= highest; number++) {
             // The number of partitions is a placeholder. The names of a generation depend only on its number.
             Generation other = new Generation(number, current.partitions());
-            if (!other.equals(current) && (admin.existsAnyTopic(topicsToDelete(other, current)) || admin.existsAnyGroup(groups(other)))) {
+            if (!other.equals(current)
+                    && (admin.existsAnyTopic(topicsToDelete(other, current)) || admin.existsAnyGroup(groups(other)))) {
                 left.add(other);
             }
         }
