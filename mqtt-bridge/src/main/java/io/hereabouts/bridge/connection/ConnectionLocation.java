@@ -8,6 +8,7 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.runtime.state.Position;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
@@ -161,7 +162,7 @@ final class ConnectionLocation {
         if ((isGateway && Keys.isEntity(key)) || last == null || !last.appliesTo(key) || !last.isFresh(maxAge, now)) {
             return null;
         }
-        if (!isEntity && last.entity() == null && Keys.isEntity(key) && ownPositions.contains(key, now)) {
+        if (!isEntity && last.entity() == null && Keys.isEntity(key) && ownPositions.contains(key)) {
             return last.reported().asNoFix();
         }
         // A client that reports its location and then publishes means both as one fix, which belongs into the track.
@@ -190,8 +191,10 @@ final class ConnectionLocation {
     }
 
     /** Records that a live message has carried a position of its entity, which no client's location may replace. */
-    void recordOwnPosition(String entity, long receivedAt) {
-        ownPositions.add(entity, receivedAt);
+    void recordOwnPosition(String entity, ReportedLocation fix, long receivedAt) {
+        Location at = fix.location();
+        long time = Math.min(fix.time().orElse(receivedAt), receivedAt);
+        ownPositions.add(entity, new Position(at.lon(), at.lat(), fix.accuracy(), time));
     }
 
     /**

@@ -317,7 +317,7 @@ final class PublishHandler implements PublishIntake {
         CompletableFuture<Void> stored = write.of(publication);
         // The latest state ignores a message with a geofence.
         if (position != null && Keys.isEntity(authorized.key()) && !authorized.isReplayed() && geofence.isEmpty()) {
-            location.recordOwnPosition(authorized.key(), publication.getEventTime());
+            location.recordOwnPosition(authorized.key(), position, publication.getEventTime());
         }
         if (position == null || !(isEntity || authorized.isAboutPublisher())) {
             return followed.isDone() ? stored : stored.thenCompose(done -> followed);
