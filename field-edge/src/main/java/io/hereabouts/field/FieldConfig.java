@@ -128,9 +128,6 @@ public record FieldConfig(
         require(
                 !settings.edge().strictEntities(),
                 "edge.strict-entities needs the world model, which a field edge does not have");
-        require(
-                settings.edge().locateEntities().isEmpty(),
-                "edge.locate-entities needs the world model, which a field edge does not have");
         // A field edge never contacts Kafka, so the address is a placeholder. It adopts no sessions either.
         return EdgeConfig.of(id, settings, KafkaConnection.to("unused:0"), Settings.topics(settings))
                 .withoutAdoption();

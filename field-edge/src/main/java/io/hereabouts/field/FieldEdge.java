@@ -11,6 +11,7 @@ import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.listener.EventLoops;
 import io.hereabouts.bridge.listener.MqttServer;
+import io.hereabouts.bridge.location.OwnPositions;
 import io.hereabouts.bridge.outbox.DeliveryDispatcher;
 import io.hereabouts.bridge.publish.Backpressure;
 import io.hereabouts.bridge.publish.Publishing;
@@ -39,6 +40,7 @@ import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.PrivateFiles;
+import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.runtime.release.DirectoryStamp;
 import io.hereabouts.runtime.release.Release;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -155,7 +157,6 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 () -> space.full().isPresent());
         var sink = new JournalSink(thread, journal, space, log, backpressure, retained);
         var publishing = new Publishing(
-                lifecycle,
                 edgeConfig,
                 edgeMetrics,
                 () -> false,
@@ -164,6 +165,8 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
                 () -> CompletableFuture.completedFuture(null),
                 sink,
                 sink,
+                new EntityPoints(),
+                new OwnPositions(),
                 entity -> true);
         space.dispatched(position.offset());
         space.check();

@@ -133,7 +133,7 @@ public final class Broker {
                 subscribers.outboxes(),
                 subscribers.fanOut(),
                 devices,
-                publishing.points(),
+                publishing.places(),
                 new AccessChecks(security, subscribers.clients),
                 new ClientProblems(
                         loop, subscribers.fanOut().failingFilters(), security.refusals(), sessions.directory()));

@@ -32,6 +32,7 @@ import io.hereabouts.rules.store.RulesFile;
 import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.runtime.publish.ReplayThrottle;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -84,8 +85,13 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var run = RunId.random();
         this.eventLoops = new EventLoops(lifecycle, config);
 
-        // The edge joins the cluster first, because it may use its edge id only while it holds the lease.
         Generations initial = ClusterMember.checkTopics(config);
+
+        // The points are read before the edge has a lease or a client, because a large world model takes a while.
+        EntityPoints points = lifecycle.own(new EntityPoints());
+        lifecycle.follow(points.load(config.kafka(), config.topics(), config.clientId("points")));
+
+        // The edge joins the cluster before it writes, because it may use its edge id only while it holds the lease.
         Admin admin = Admin.create(config.kafka().base(config.clientId("admin")));
         lifecycle.own(() -> admin.close(Duration.ZERO));
         EdgeProducers producers = EdgeProducers.open(lifecycle, config, initial);
@@ -156,8 +162,9 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var disks =
                 lifecycle.own(KafkaDisks.watch(config.kafka(), config.clientId("disks"), config.topics(), LOG::warn));
         metrics.gauge("hereabouts.edge.kafka.disk.full", () -> disks.full().isPresent() ? 1 : 0);
+        EntityLocations locations = lifecycle.own(new EntityLocations(config));
+        lifecycle.health().watch(locations);
         var publishing = new Publishing(
-                lifecycle,
                 config,
                 metrics,
                 producers.kafkaDown(),
@@ -166,6 +173,8 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 replays::acquire,
                 writer,
                 retained.sink(),
+                points,
+                locations.ownPositions(),
                 security::isKnown);
         var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
         var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.versions()));
@@ -214,8 +223,6 @@ public final class Edge implements AutoCloseable, HealthCheck {
         retained.start(dispatcher::position);
         this.clients = broker.clients();
         this.routes = broker.routes(retained.catalog(), fieldEdges);
-        EntityLocations locations = lifecycle.own(new EntityLocations(config));
-        lifecycle.health().watch(locations);
         this.server = broker.start(eventLoops, fieldEdges, Optional.of(locations));
     }
 

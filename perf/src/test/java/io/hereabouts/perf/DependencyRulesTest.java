@@ -155,7 +155,7 @@ class DependencyRulesTest {
 
     /**
      * Besides the PostGIS world model and the history, {@code perf} may use JDBC to measure against its own SQL, and
-     * {@code testkit} to set up databases.
+     * {@code testkit} to set up databases. {@code PointTable} uses SQLite as a temporary map.
      */
     @ArchTest
     static final ArchRule onlyPostgisWorldAndHistorySeeJdbc = noClasses()
@@ -165,6 +165,8 @@ class DependencyRulesTest {
                     "io.hereabouts.history",
                     "io.hereabouts.perf..",
                     "io.hereabouts.testkit.postgis..")
+            .and()
+            .haveNameNotMatching("io\\.hereabouts\\.runtime\\.publish\\.PointTable(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

@@ -11,7 +11,6 @@ import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -303,10 +302,7 @@ class EntitiesFeedIT {
             world.apply(ChangeSet.upsert(
                     List.of(new PhysicalEntity(sensor.id(), GeometryCodec.readWkt("POINT (0.1 1e-7)"), categories))));
             assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
-            EntityPoints points = new EntityPoints(List.of(Category.of("b")));
-            points.load(kafka, topics, "points").orElseThrow().close();
-            assertThat(points.of(sensor.id().value())).isEqualTo(new Location(0.1, 1e-7));
-            assertThat(CITY).allMatch(other -> points.of(other.id().value()) == null);
+            assertThat(pointOf(sensor.id().value(), new EntityPoints(), topics)).isEqualTo(new Location(0.1, 1e-7));
         }
         List<ConsumerRecord<byte[], byte[]>> records = TestEdge.dump(kafka, topics.entities(), topics.partitions());
         for (ConsumerRecord<byte[], byte[]> record : records) {
@@ -341,16 +337,20 @@ class EntitiesFeedIT {
                 assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(1, 0));
                 assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(0, 0));
 
-                EntityPoints markers = EntityPoints.markers("", new SharedBudget(1_000), changed -> {});
-                markers.load(kafka, topics, "markers").orElseThrow().close();
-                assertThat(markers.of("line")).isEqualTo(new Location(end / 2.0, 1));
+                assertThat(pointOf("line", EntityPoints.markers("", changed -> {}), topics))
+                        .isEqualTo(new Location(end / 2.0, 1));
             }
         }
-        EntityPoints points = new EntityPoints(List.of(Category.of("a")));
-        points.load(kafka, topics, "points").orElseThrow().close();
-        assertThat(points.of("line"))
-                .as("edge.locate-entities uses only points")
+        assertThat(pointOf("line", new EntityPoints(), topics))
+                .as("only a point locates messages")
                 .isNull();
+    }
+
+    private static Location pointOf(String entity, EntityPoints points, TopicCatalogue topics) {
+        try (points) {
+            points.load(kafka, topics, "points").close();
+            return points.of(entity);
+        }
     }
 
     @Test
@@ -367,9 +367,8 @@ class EntitiesFeedIT {
                 assertThat(EntityMirror.sync(kafka, topics, world, count -> {})).isEqualTo(new Difference(0, 0));
             }
         }
-        EntityPoints markers = EntityPoints.markers("", new SharedBudget(1_000), changed -> {});
-        markers.load(kafka, topics, "markers").orElseThrow().close();
-        assertThat(markers.of("ferry")).isNull();
+        assertThat(pointOf("ferry", EntityPoints.markers("", changed -> {}), topics))
+                .isNull();
     }
 
     private static InMemoryWorld scratch() {

@@ -195,10 +195,7 @@ public final class ReplayCommand implements Callable<Integer> {
             }
             StackSettings settings = options.load();
             TopicCatalogue topics = WorldAccess.topicsForWriting(settings);
-            PublicationSink sink = KafkaPublicationSink.open(
-                    Settings.kafka(settings),
-                    topics,
-                    settings.edge().locateEntities().orElse(List.of()));
+            PublicationSink sink = KafkaPublicationSink.openLikeEdge(Settings.kafka(settings), topics, names());
             PrintWriter err = spec.commandLine().getErr();
             return new EntityCheckingSink(sink, Settings.kafka(settings), topics, warning -> {
                 err.println("warning: " + warning);

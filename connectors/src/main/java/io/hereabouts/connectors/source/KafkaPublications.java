@@ -1,7 +1,6 @@
 package io.hereabouts.connectors.source;
 
 import io.hereabouts.connectors.replay.kafka.EntityCheckingSink;
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink;
@@ -10,7 +9,7 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
-import java.util.List;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,18 +24,18 @@ public final class KafkaPublications {
 
     private final KafkaConnection kafka;
     private final TopicCatalogue topics;
-    private final List<Category> located;
+    private final UserPropertyNames names;
     private @Nullable EntityCheckingSink checking;
 
     public KafkaPublications(StackSettings settings, TopicCatalogue topics) throws InvalidSettingsException {
         this.kafka = Settings.kafka(settings);
         this.topics = topics;
-        this.located = settings.edge().locateEntities().orElse(List.of());
+        this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
     }
 
     /** Opens a producer for a source that compares its entity ids with the world model by itself. */
     public PublicationSink openUnchecked() throws SinkFailedException, InterruptedException {
-        return KafkaPublicationSink.open(kafka, topics, located);
+        return KafkaPublicationSink.openLikeEdge(kafka, topics, names);
     }
 
     public PublicationSink open() throws SinkFailedException, InterruptedException {

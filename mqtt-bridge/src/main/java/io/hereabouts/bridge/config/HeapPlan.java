@@ -16,7 +16,7 @@ public enum HeapPlan {
     EVENT_STATE(12),
     SEND_WINDOWS(24),
     CACHED_RECORDS(16),
-    /** The last fixes of entities, for clients with {@code locates-client}. */
+    /** The last fixes of entities, for {@code locates-client}, gateways and points of the world model. */
     POSITIONS(16),
     /** Packets that wait for their sockets. They are in direct memory, whose limit is the size of the heap. */
     UNWRITTEN_PACKETS(8);

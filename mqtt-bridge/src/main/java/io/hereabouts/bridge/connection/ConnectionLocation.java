@@ -8,7 +8,6 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.SubscriptionService;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.state.Position;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
@@ -174,11 +173,15 @@ final class ConnectionLocation {
     }
 
     /**
-     * Returns a future that completes when {@link #forMessage} can tell whether the client's location moves an entity,
-     * or after a few seconds. Only a client with a location waits, and only for the first such messages of an edge.
+     * Returns a future that completes when the edge knows which entities have a position of their own, or after a few
+     * seconds. Only the first messages of an edge wait, and only if that knowledge can change their location.
+     *
+     * @param mayTakeLocationOfClient whether {@link #forMessage} may be asked about an entity that is not the client
+     * @param mayBeAboutPoint whether the message may be about a point of the world model
      */
-    synchronized CompletableFuture<Void> loadOwnPositions() {
-        CompletableFuture<Void> loaded = last == null || isGateway ? DONE : ownPositions.load();
+    synchronized CompletableFuture<Void> loadOwnPositions(boolean mayTakeLocationOfClient, boolean mayBeAboutPoint) {
+        boolean isNeeded = mayBeAboutPoint || (mayTakeLocationOfClient && last != null && !isGateway);
+        CompletableFuture<Void> loaded = isNeeded ? ownPositions.load() : DONE;
         if (loaded.isDone()) {
             return DONE;
         }
@@ -188,13 +191,6 @@ final class ConnectionLocation {
 
     private synchronized void addWait(long millis) {
         waitedMillis += millis;
-    }
-
-    /** Records that a live message has carried a position of its entity, which no client's location may replace. */
-    void recordOwnPosition(String entity, ReportedLocation fix, long receivedAt) {
-        Location at = fix.location();
-        long time = Math.min(fix.time().orElse(receivedAt), receivedAt);
-        ownPositions.add(entity, new Position(at.lon(), at.lat(), fix.accuracy(), time));
     }
 
     /**

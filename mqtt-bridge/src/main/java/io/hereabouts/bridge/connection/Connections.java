@@ -4,7 +4,6 @@ import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.devices.Devices;
 import io.hereabouts.bridge.devices.NamedSubscriptions;
 import io.hereabouts.bridge.location.EntityLocations;
-import io.hereabouts.bridge.location.OwnPositions;
 import io.hereabouts.bridge.neighborhood.StatusTopics;
 import io.hereabouts.bridge.outbox.Link;
 import io.hereabouts.bridge.packet.ConnectPacket;
@@ -65,7 +64,6 @@ public final class Connections implements AutoCloseable {
     private final StatusTopics statuses;
     private final Optional<FieldEdges> fieldEdges;
     private final Optional<EntityLocations> entities;
-    private final OwnPositions ownPositions;
     private final Refusals refusals;
     private final Optional<Authenticator> authenticator;
     private final PublicationReader reader;
@@ -115,7 +113,6 @@ public final class Connections implements AutoCloseable {
         this.statuses = statuses;
         this.fieldEdges = fieldEdges;
         this.entities = entities;
-        this.ownPositions = entities.map(EntityLocations::ownPositions).orElseGet(OwnPositions::new);
         this.refusals = new Refusals(metrics, security.refusals());
         this.authenticator = security.access().map(access -> new Authenticator(access, refusals));
         this.reader = new PublicationReader(config, clock, metrics, security, publishing, devices);
@@ -350,7 +347,7 @@ public final class Connections implements AutoCloseable {
                 to -> subscriptions.move(client.id(), client.connection(), to),
                 () -> subscriptions.wantsEveryMove(client.id()),
                 entities.orElse(null),
-                ownPositions,
+                publishing.ownPositions(),
                 loop);
         var _ = closed.thenRun(location::close);
         if (will != null) {

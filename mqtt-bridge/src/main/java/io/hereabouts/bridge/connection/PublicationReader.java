@@ -474,8 +474,8 @@ final class PublicationReader {
     }
 
     /**
-     * Authorizes and parses a will in the same way as a PUBLISH. The client's own location is added later, when the
-     * will is published.
+     * Authorizes and parses a will in the same way as a PUBLISH. The location of its entity or its client is added
+     * later, when the will is published.
      *
      * @return null if the will is ignored, because nothing is ever delivered on its topic name. By default, OwnTracks
      *     sets such a will on the topic name of its location reports, and a Mosquitto bridge sets one below
@@ -491,8 +491,11 @@ final class PublicationReader {
         PublishRule.Match rule = matchRule(client, will.message());
         Authorized authorized = authorize(client, will.message(), rule == null ? Metadata.NONE : rule.metadata());
         String key = authorized.key();
-        Publication publication =
-                publishing.points().locate(key, recordAsReceived(authorized, placement(authorized, null)));
+        Publication publication = recordAsReceived(authorized, placement(authorized, null));
+        if (publication.getLocation() == null && publishing.points().of(key) != null) {
+            // The will is located when it is published, which cannot wait for the latest state.
+            var _ = publishing.ownPositions().load();
+        }
         publishing.checkRetained(client.chargedUser(), key, publication);
         long bytes = ClientWill.bytes(publication, Framing.encode(publication).length);
         return new ClientWill(key, publication, will.delaySeconds(), bytes, client.storedAdmission());

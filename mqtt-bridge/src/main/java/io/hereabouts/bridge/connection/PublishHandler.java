@@ -12,7 +12,6 @@ import io.hereabouts.bridge.publish.RefusedException.Reason;
 import io.hereabouts.bridge.subscription.EntityAreas;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Geofence;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.rules.device.PublishRule;
@@ -124,15 +123,22 @@ final class PublishHandler implements PublishIntake {
 
     /** Loads what is needed to locate a message, so that even the first one after the edge's start is right. */
     private CompletableFuture<Void> loadLocations(ApplicationMessage message, PublishRule.@Nullable Match rule) {
-        boolean namesEntity =
-                message.properties().first(reader.names().entity()).isPresent();
-        boolean isByRule = rule != null && !rule.locatesClient() && (rule.isAboutEntity() || rule.derives());
-        boolean mayTakeLocationOfClient = (namesEntity || isByRule)
-                && message.properties().first(reader.names().location()).isEmpty();
-        CompletableFuture<Void> loaded = mayTakeLocationOfClient ? location.loadOwnPositions() : DONE;
+        Optional<String> named = message.properties().first(reader.names().entity());
+        PublishRule.Match byRule = rule != null && (rule.isAboutEntity() || rule.derives()) ? rule : null;
+        CompletableFuture<Void> loaded = (named.isEmpty() && byRule == null)
+                        || message.properties().first(reader.names().location()).isPresent()
+                ? DONE
+                : location.loadOwnPositions(
+                        named.isPresent() || (byRule != null && !byRule.locatesClient()), mayBePoint(named, byRule));
         return rule != null && rule.locatesClient() && !rule.readsLocation()
                 ? location.loadEntities(rule.entityPrefix()).thenCompose(done -> loaded)
                 : loaded;
+    }
+
+    /** Returns whether the named entity, or any entity that the rule can give, may be a point of the world model. */
+    private boolean mayBePoint(Optional<String> named, PublishRule.@Nullable Match rule) {
+        return named.map(publishing.points()::of).isPresent()
+                || (rule != null && publishing.points().hasPrefix(rule.entityPrefix()));
     }
 
     private CompletableFuture<List<PreparedRecord>> prepare(Packet packet, PublishRule.@Nullable Match rule)
@@ -312,12 +318,11 @@ final class PublishHandler implements PublishIntake {
         CompletableFuture<Void> followed = rule != null && isEntity && !isCurrent(position)
                 ? location.followEntity(authorized.key(), rule.entityPrefix(), reader.stillAuthorized(authorized))
                 : DONE;
-        Publication publication =
-                reader.record(authorized, own.withFallbackLocation(fallbackLocation(authorized, isEntity)));
+        Publication publication = reader.record(
+                authorized, position == null ? own.withFallbackLocation(fallbackLocation(authorized, isEntity)) : own);
         CompletableFuture<Void> stored = write.of(publication);
-        // The latest state ignores a message with a geofence.
-        if (position != null && Keys.isEntity(authorized.key()) && !authorized.isReplayed() && geofence.isEmpty()) {
-            location.recordOwnPosition(authorized.key(), position, publication.getEventTime());
+        if (position != null && Keys.isEntity(authorized.key())) {
+            publishing.places().noteFix(authorized.key(), publication);
         }
         if (position == null || !(isEntity || authorized.isAboutPublisher())) {
             return followed.isDone() ? stored : stored.thenCompose(done -> followed);
@@ -335,20 +340,15 @@ final class PublishHandler implements PublishIntake {
     }
 
     /**
-     * Returns the location for a message that has none of its own: the point of its entity if
-     * {@code edge.locate-entities} applies, or else the client's location, or else null. A replayed message never gets
-     * the client's location.
+     * Returns the location for a message that has none of its own: the place of its entity if that is a point of the
+     * world model, or else the client's location, or else null.
      *
-     * <p>If a publish rule has rejected the message's position, the result is null. Otherwise a vehicle would seem to
-     * jump to the fallback location whenever it loses its GPS fix.
+     * <p>A replayed message never gets the client's location. Nor does a message whose position a publish rule has
+     * rejected, because a vehicle would seem to jump there whenever it loses its GPS fix.
      *
-     * @param isEntity whether the client is the entity. Only its location then counts, because the point in the
-     *     world model would replace a live fix.
+     * @param isEntity whether the client is the entity. Its location then comes first, so that it moves the entity.
      */
     private @Nullable ReportedLocation fallbackLocation(Authorized authorized, boolean isEntity) {
-        if (authorized.ofRule().hasRejectedPosition()) {
-            return null;
-        }
         boolean isDated = authorized.ofRule().time().isPresent()
                 || authorized
                         .message()
@@ -356,11 +356,18 @@ final class PublishHandler implements PublishIntake {
                         .first(reader.names().eventTime())
                         .isPresent();
         ReportedLocation ofClient =
-                authorized.isReplayed() ? null : location.forMessage(authorized.key(), isDated, isEntity);
-        Location point = isEntity && location.mayFollowEntity()
-                ? null
-                : publishing.points().of(authorized.key());
-        return point == null ? ofClient : new ReportedLocation(point);
+                authorized.isReplayed() || authorized.ofRule().hasRejectedPosition()
+                        ? null
+                        : location.forMessage(authorized.key(), isDated, isEntity);
+        if (!Keys.isEntity(authorized.key()) || (ofClient != null && isEntity && location.mayFollowEntity())) {
+            return ofClient;
+        }
+        ReportedLocation place = publishing.places().of(authorized.key(), authorized.isReplayed());
+        if (place != null || ofClient == null) {
+            return place;
+        }
+        // A road stays where it is when somebody reports about it.
+        return publishing.points().hasGeometry(authorized.key()) ? ofClient.asNoFix() : ofClient;
     }
 
     private CompletableFuture<Void> write(

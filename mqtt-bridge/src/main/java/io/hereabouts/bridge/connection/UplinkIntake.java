@@ -143,9 +143,12 @@ final class UplinkIntake implements PublishIntake {
         if (!message.topic().equals(UplinkProtocol.TOPIC)) {
             return others.prepare(packetId, message, packetBytes);
         }
+        // The place of a point of the world model depends on the latest state.
+        CompletableFuture<Void> loaded =
+                publishing.points().hasPrefix("") ? publishing.ownPositions().load() : DONE;
         // An upload needs no replay permit, because the field edge has accepted it long ago.
-        return CompletableFuture.completedFuture(
-                List.of(new PreparedRecord(packetBytes, /* isReplayed= */ false, () -> write(message))));
+        return loaded.thenApply(
+                done -> List.of(new PreparedRecord(packetBytes, /* isReplayed= */ false, () -> write(message))));
     }
 
     private CompletableFuture<Void> write(ApplicationMessage message) {
@@ -208,9 +211,12 @@ final class UplinkIntake implements PublishIntake {
         if (summary.geofence() != null) {
             quota.parseGeofence(summary.geofence());
         }
-        Publication publication = publishing.points().locate(key, fieldEdges.unwrap(relayed));
+        Publication publication = publishing.places().locate(key, fieldEdges.unwrap(relayed));
         String user = client.chargedUser();
         return upload.write(relayed, publication.getRetain(), () -> {
+            if (Keys.isEntity(key) && !relayed.getWill()) {
+                publishing.places().noteFix(key, publication);
+            }
             Publication fitting = publishing.retainedIfItFits(user, key, publication);
             CompletableFuture<Void> written = relayed.getWill()
                     ? publishing.writeWill(user, 1, key, fitting)

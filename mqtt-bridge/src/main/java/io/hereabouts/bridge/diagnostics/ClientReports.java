@@ -20,8 +20,9 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.runtime.http.Paging;
-import io.hereabouts.runtime.publish.EntityPoints;
+import io.hereabouts.runtime.publish.EntityPlaces;
 import io.hereabouts.runtime.session.SubscriptionCodec;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ public final class ClientReports {
     private final Subscriptions subscriptions;
     private final Outboxes outboxes;
     private final FanOut fanOut;
-    private final EntityPoints points;
+    private final EntityPlaces places;
     private final AccessChecks access;
     private final ClientProblems problems;
 
@@ -72,12 +73,12 @@ public final class ClientReports {
             Outboxes outboxes,
             FanOut fanOut,
             Devices devices,
-            EntityPoints points,
+            EntityPlaces places,
             AccessChecks access,
             ClientProblems problems) {
         this.problems = problems;
         this.access = access;
-        this.points = points;
+        this.places = places;
         this.devices = devices;
         this.loop = loop;
         this.sessions = sessions;
@@ -178,7 +179,10 @@ public final class ClientReports {
         // An entity's point is part of the world model, so it is used only for a caller who may read the world.
         if (disclosure.world()) {
             Optional.ofNullable(all.get("entity"))
-                    .map(points::of)
+                    .flatMap(entity -> disclosure.positions()
+                            ? Optional.ofNullable(places.of(entity, /* isReplayed= */ false))
+                                    .map(ReportedLocation::location)
+                            : Optional.ofNullable(places.pointOf(entity)))
                     .ifPresent(point -> all.putIfAbsent("location", point.toString()));
         }
         ClientInfo client = inSlices(List.of(session), this::info).get(0);

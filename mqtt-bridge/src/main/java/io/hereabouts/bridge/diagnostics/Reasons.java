@@ -203,17 +203,12 @@ final class Reasons implements Conditions.Findings {
         if (probe.entity() == null) {
             return Step.of(check, false, text);
         }
-        // With edge.locate-entities, the message may get its location from the world model.
         return disclosure.world()
-                ? Step.of(
-                        check,
-                        false,
-                        text + "; if " + probe.entity()
-                                + " is a fixed point in the world model, set edge.locate-entities to its category")
+                ? Step.of(check, false, text + "; " + probe.entity() + " is not a point in the world model")
                 : new Step(
                         check,
                         Result.UNKNOWN,
-                        text + "; checking whether edge.locate-entities gives it one needs the permission "
+                        text + "; checking whether the world model gives it one needs the permission "
                                 + Permission.READ_WORLD);
     }
 

@@ -6,7 +6,6 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
-import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.runtime.state.Position;
@@ -47,7 +46,6 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
     private final EdgeConfig config;
     private final Positions positions;
     private final OwnPositions ownPositions;
-    private final SharedBudget pointMemory = new SharedBudget(HeapPlan.POSITIONS.bytes() / 2);
     private final List<HealthCheck> readers = new CopyOnWriteArrayList<>();
     private final Started followers = new Started();
     private final ScheduledExecutorService loader;
@@ -148,14 +146,13 @@ public final class EntityLocations implements HealthCheck, AutoCloseable {
         private volatile boolean isLoaded;
 
         private Table(String prefix) {
-            this.points = EntityPoints.markers(prefix, pointMemory, EntityLocations.this::moved);
+            this.points = followers.add(EntityPoints.markers(prefix, EntityLocations.this::moved));
         }
 
         private void load() {
             try {
                 CompletableFuture<Void> fixes = positions.load();
-                points.load(config.kafka(), config.topics(), config.clientId("markers-" + ++loads))
-                        .ifPresent(this::start);
+                start(points.load(config.kafka(), config.topics(), config.clientId("markers-" + ++loads)));
                 var _ = fixes.thenRun(() -> {
                     isLoaded = true;
                     listeners.keySet().forEach(EntityLocations.this::moved);

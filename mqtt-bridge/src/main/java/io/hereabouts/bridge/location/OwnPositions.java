@@ -1,13 +1,11 @@
 package io.hereabouts.bridge.location;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.ops.CacheBounds;
-import io.hereabouts.runtime.ops.HeapSizes;
+import io.hereabouts.runtime.publish.EntityPlaces;
+import io.hereabouts.runtime.publish.EntityPoints;
+import io.hereabouts.runtime.publish.RecentFixes;
 import io.hereabouts.runtime.state.Position;
 import io.hereabouts.runtime.state.Positions;
-import java.time.Duration;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -28,42 +26,24 @@ public final class OwnPositions {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnPositions.class);
 
-    /** How long the edge remembers a fix that may not be in the latest state yet. A tracker restarts in less time. */
-    private static final Duration MAX_STATE_LAG = Duration.ofMinutes(10);
-
-    /** The heap for the recent fixes, which is enough for those of 70,000 entities. */
-    private static final long MAX_RECENT_BYTES = 12L << 20;
-
-    /** The heap of a fix and its entry in the cache, without the entity id. */
-    private static final int FIX_BYTES = 120;
-
     private record State(Positions positions, ScheduledExecutorService loader) {}
 
-    /** Unlike Caffeine, Guava's cache always keeps the newest entries, which are those that the state lacks. */
-    private final Cache<String, Position> recent;
-
+    private final RecentFixes recent;
     private final @Nullable State state;
     private final AtomicBoolean isRequested = new AtomicBoolean();
     private final CompletableFuture<Void> loadedOrLate = new CompletableFuture<>();
 
     /** Creates the table of a field edge, which has no latest state, and knows only the fixes of its own clients. */
     public OwnPositions() {
-        this.recent = recentFixes().build();
+        this.recent = RecentFixes.lasting();
         this.state = null;
         loadedOrLate.complete(null);
     }
 
     /** @param loader runs the steps of loading that can block */
     OwnPositions(Positions positions, ScheduledExecutorService loader) {
-        this.recent = recentFixes().expireAfterWrite(MAX_STATE_LAG).build();
+        this.recent = RecentFixes.expiring();
         this.state = new State(positions, loader);
-    }
-
-    private static CacheBuilder<String, Position> recentFixes() {
-        return CacheBuilder.newBuilder()
-                .concurrencyLevel(16)
-                .maximumWeight(CacheBounds.effective(MAX_RECENT_BYTES))
-                .weigher((String entity, Position _) -> FIX_BYTES + (int) HeapSizes.bytesOf(entity));
     }
 
     /** Starts reading the latest state if necessary. The result completes when it is read, or after a few seconds. */
@@ -89,15 +69,23 @@ public final class OwnPositions {
         }
     }
 
-    /** Notes that a live message has carried a position of this entity. */
-    public void add(String entity, Position fix) {
-        recent.asMap().merge(entity, fix, (before, next) -> before.time() > next.time() ? before : next);
+    /**
+     * Returns the places of the messages about these points. The fixes that the result notes count here too. Asking for
+     * the place of a point starts {@link #load}.
+     */
+    public EntityPlaces placesOf(EntityPoints points, UserPropertyNames names) {
+        return new EntityPlaces(points::of, this::stored, recent, names);
+    }
+
+    private @Nullable Position stored(String entity) {
+        var _ = load();
+        return state == null ? null : state.positions.readSoFar(entity);
     }
 
     /** Notes that the latest state of an entity has changed. If it was deleted, the entity starts afresh. */
     void onStateChanged(String entity) {
         if (state != null && state.positions.isLoaded() && state.positions.of(entity) == null) {
-            recent.invalidate(entity);
+            recent.remove(entity);
         }
     }
 
@@ -106,14 +94,6 @@ public final class OwnPositions {
      * the part that has been read decides, so that no phone loses a fix meanwhile.
      */
     public boolean contains(String entity) {
-        return recent.getIfPresent(entity) != null || (state != null && state.positions.hasOwnPosition(entity));
-    }
-
-    /** Returns the last live position of an entity, or null if none is known. Call {@link #load} first. */
-    public @Nullable Location lastOf(String entity) {
-        Position seen = recent.getIfPresent(entity);
-        Position stored = state == null ? null : state.positions.of(entity);
-        Position last = seen == null || (stored != null && stored.time() > seen.time()) ? stored : seen;
-        return last == null ? null : last.location();
+        return recent.of(entity) != null || (state != null && state.positions.hasOwnPosition(entity));
     }
 }

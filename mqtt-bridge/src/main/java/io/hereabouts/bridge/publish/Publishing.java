@@ -1,11 +1,12 @@
 package io.hereabouts.bridge.publish;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.bridge.location.OwnPositions;
 import io.hereabouts.bridge.publish.RefusedException.Reason;
-import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.ops.SharedBudget;
+import io.hereabouts.runtime.publish.EntityPlaces;
 import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -24,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the messages that clients publish, and writes them to Kafka. Thread-safe; only the constructor blocks. */
+/** Checks the messages that clients publish, and writes them to Kafka. Thread-safe; no method blocks. */
 public final class Publishing {
 
     /** Writes publications without RETAIN: to Kafka, or to the journal of a field edge. */
@@ -80,17 +81,18 @@ public final class Publishing {
     private final PublishRules rules;
     private final UserProperty willMark;
     private final EntityPoints points;
+    private final OwnPositions ownPositions;
+    private final EntityPlaces places;
     private final Backpressure backpressure;
     private final Supplier<CompletableFuture<Void>> replayPermits;
 
     /**
-     * Creates the entry point for publishing. Blocks while it loads the locations for {@code edge.locate-entities}.
+     * Creates the entry point for publishing.
      *
      * @param replayPermits supplies the results of {@link #replayPermit}
      * @param known tests whether an entity passes {@code edge.strict-entities}
      */
     public Publishing(
-            EdgeLifecycle lifecycle,
             EdgeConfig config,
             EdgeMetrics metrics,
             BooleanSupplier kafkaDown,
@@ -99,8 +101,12 @@ public final class Publishing {
             Supplier<CompletableFuture<Void>> replayPermits,
             Sink writer,
             RetainedSink retained,
+            EntityPoints points,
+            OwnPositions ownPositions,
             Predicate<EntityId> known) {
-        this.points = followPoints(lifecycle, config);
+        this.points = points;
+        this.ownPositions = ownPositions;
+        this.places = ownPositions.placesOf(points, config.names());
         this.metrics = metrics;
         this.kafkaDown = kafkaDown;
         this.kafkaFull = kafkaFull;
@@ -113,23 +119,17 @@ public final class Publishing {
         this.willMark = new UserProperty(config.names().will(), "true");
     }
 
-    /**
-     * Loads the locations of the entities that {@code edge.locate-entities} selects, which blocks. A reader then keeps
-     * these locations up to date while the edge runs.
-     */
-    private static EntityPoints followPoints(EdgeLifecycle lifecycle, EdgeConfig config) {
-        EntityPoints points =
-                new EntityPoints(config.edgeSettings().locateEntities().orElse(List.of()));
-        points.load(config.kafka(), config.topics(), config.clientId("points")).ifPresent(lifecycle::follow);
+    /** Returns the points of the world model. A field edge has none. */
+    public EntityPoints points() {
         return points;
     }
 
-    /**
-     * Returns the locations of fixed entities. A publication about such an entity gets the entity's location if it has
-     * none of its own.
-     */
-    public EntityPoints points() {
-        return points;
+    public OwnPositions ownPositions() {
+        return ownPositions;
+    }
+
+    public EntityPlaces places() {
+        return places;
     }
 
     public Backpressure backpressure() {

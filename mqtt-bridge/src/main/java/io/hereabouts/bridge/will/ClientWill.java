@@ -78,16 +78,14 @@ public record ClientWill(
      * or if the will has a location of its own.
      */
     public ClientWill at(@Nullable ReportedLocation last) {
-        return last == null || publication.getLocation() != null
-                ? this
-                : new ClientWill(
-                        key,
-                        Publication.newBuilder(publication)
-                                .setLocation(last.toRecord(/* shown= */ false))
-                                .build(),
-                        delaySeconds,
-                        bytes,
-                        admission);
+        return last == null || publication.getLocation() != null ? this : movedTo(last);
+    }
+
+    ClientWill movedTo(ReportedLocation place) {
+        Publication moved = Publication.newBuilder(publication)
+                .setLocation(place.toRecord(/* shown= */ false))
+                .build();
+        return new ClientWill(key, moved, delaySeconds, bytes, admission);
     }
 
     /**

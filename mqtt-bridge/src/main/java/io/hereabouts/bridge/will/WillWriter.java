@@ -6,11 +6,14 @@ import io.hereabouts.bridge.publish.Publishing;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Fencing;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -58,8 +61,9 @@ public final class WillWriter implements Wills.Publisher {
     }
 
     @Override
-    public CompletableFuture<Void> publish(ClientWill will) {
+    public CompletableFuture<Void> publish(ClientWill stored) {
         loop.assertInLoop();
+        ClientWill will = located(stored);
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!authorized.test(will)) {
             metrics.will("revoked");
@@ -71,6 +75,14 @@ public final class WillWriter implements Wills.Publisher {
             write(will, done);
         }
         return done;
+    }
+
+    /** Puts a will about a point of the world model where its entity is now, unless the will has a fix. */
+    private ClientWill located(ClientWill will) {
+        LonLat at = will.publication().getLocation();
+        boolean hasFix = at != null && !Objects.equals(at.getTime(), ReportedLocation.NOT_MEASURED);
+        ReportedLocation place = hasFix ? null : publishing.places().of(will.key(), /* isReplayed= */ false);
+        return place == null ? will : will.movedTo(place);
     }
 
     /**

@@ -19,6 +19,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.interest.Interest;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.SharedBudget;
+import io.hereabouts.runtime.publish.EntityPoints;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -81,7 +82,6 @@ public final class SimulatedPublishing implements AutoCloseable {
                 lifecycle, config, lifecycle.loop(), metrics, interests, (neighborhood, entity) -> false);
         var devices = Devices.ofFile(lifecycle, config, metrics);
         publishing = new Publishing(
-                lifecycle,
                 config,
                 metrics,
                 /* kafkaDown= */ () -> false,
@@ -90,6 +90,8 @@ public final class SimulatedPublishing implements AutoCloseable {
                 () -> CompletableFuture.completedFuture(null),
                 (user, qos, key, publication, isWill) -> kafka.apply(publication),
                 new NothingRetained(),
+                new EntityPoints(),
+                ownPositions,
                 entity -> true);
         reader = new PublicationReader(config, Clock.systemUTC(), metrics, security, publishing, devices);
         refusals = new Refusals(metrics, security.refusals());

@@ -84,7 +84,7 @@ class AdministrationIT {
         TwoServedEdges(Path directory) throws Exception {
             super(directory, 2);
             try {
-                first = startServedStack(List.of(), secure(SECURITY), "edge.id=a", "edge.locate-entities=*");
+                first = startServedStack(List.of(), secure(SECURITY), "edge.id=a");
                 OpsEndpoint endpoint =
                         add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), new ProcessHealth(List.of())));
                 second = add(Edge.launch(
@@ -501,7 +501,9 @@ class AdministrationIT {
 
         await().untilAsserted(() -> assertThat(checks("chief", question)).contains("lamp is inside the geofence"));
         for (String user : List.of("eve", "root")) {
-            assertThat(checks(user, question)).contains("edge.locate-entities").doesNotContain("inside", "POINT");
+            assertThat(checks(user, question))
+                    .contains("whether the world model gives it one")
+                    .doesNotContain("inside", "POINT");
         }
     }
 

@@ -143,7 +143,7 @@ class EntityLocationIT {
                 .publish("van/parked/gps", QOS_1, "{}", "location", "geo:48.8,2.3;u=40", "event-time", daysLater(0));
         StateFix parked =
                 awaitState("van/parked", state -> state.getFix() != null).getFix();
-        Edge other = cluster.startEdge("other", config -> config.set("edge.locate-entities", "*"));
+        Edge other = cluster.startEdge("other");
         MqttTestClient van = client(other.port());
         MqttTestClient uploading = client(other.port());
         MqttTestClient events = client(other.port());

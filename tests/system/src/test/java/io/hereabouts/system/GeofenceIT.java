@@ -400,10 +400,9 @@ class GeofenceIT {
         assertThat(after.payloads()).doesNotContain("outside");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"parking", "*"})
+    @Test
     @OwnStack("starts another edge")
-    void shouldLocateAPublicationAtItsEntityBeforeItsClient(String categories) throws Exception {
+    void shouldLocateAPublicationAtItsEntityBeforeItsClient() throws Exception {
         PhysicalEntity carPark = new PhysicalEntity(
                 EntityId.of(entity), GeometryCodec.readWkt(PARIS), new TreeSet<>(Set.of(Category.of("parking/open"))));
         try (var producer = new KafkaProducer<byte[], byte[]>(stack.kafka.producer("test"))) {
@@ -413,13 +412,14 @@ class GeofenceIT {
                             Framing.encode(EntityRecords.toRecord(carPark, 1))))
                     .get();
         }
-        Edge edge = stack.add(stack.startEdge("locating", config -> config.set("edge.locate-entities", categories)));
+        Edge edge = stack.add(stack.startEdge("locating", config -> config));
         MqttTestClient subscriber = subscriber("s", "geofence", IN_PARIS);
         publisher = client(edge, "gateway");
         move(publisher, FRANKFURT);
 
-        publish("its own", "location", FRANKFURT);
         publish("its entity's");
+        publish("its own", "location", FRANKFURT);
+        publish("where its entity has moved");
 
         assertReceived(subscriber, "its entity's");
     }

@@ -11,7 +11,6 @@ import io.hereabouts.connectors.replay.ReplayFailedException;
 import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
 import io.hereabouts.connectors.replay.RowMapping;
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -23,6 +22,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -89,8 +89,8 @@ class KafkaReplayIT {
     }
 
     @Test
-    void shouldLocateARowWithoutPositionButNotARowWithoutFix() throws Exception {
-        Path file = Files.writeString(directory.resolve("van.csv"), "at,x,y\n1,,\n2,0,0\n");
+    void shouldLocateARowWithoutAFixAtThePointOfItsEntityOrAtItsLastFix() throws Exception {
+        Path file = Files.writeString(directory.resolve("van.csv"), "at,x,y\n1,,\n2,7,7\n3,0,0\n4,,\n");
         RowMapping mapping = RowMapping.parse("""
                 {"entity": "van", "to": "s", "time": "/at", "time-format": "epoch-millis",
                  "location": {"lon": "/x", "lat": "/y"}, "fields": {"at": "/at"}}""");
@@ -108,7 +108,8 @@ class KafkaReplayIT {
                             kafka.topics.entities(), EntityId.of("van").bytes(), Framing.encode(van)))
                     .get();
 
-            try (var sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics, List.of(Category.of("*")))) {
+            try (var sink =
+                    KafkaPublicationSink.openLikeEdge(kafka.connection(), kafka.topics, UserPropertyNames.DEFAULT)) {
                 Replay.run(
                         ReplayConfig.of(List.of(file), mapping),
                         new EntityCheckingSink(sink, kafka.connection(), kafka.topics, warning -> {}),
@@ -118,8 +119,9 @@ class KafkaReplayIT {
 
             assertThat(kafka.read())
                     .map(record ->
-                            Framing.decode(record.value(), Publication.class).getLocation() != null)
-                    .containsExactly(true, false);
+                            Framing.decode(record.value(), Publication.class).getLocation())
+                    .map(at -> at.getLon() + " at " + at.getTime())
+                    .containsExactly("13.4 at -1", "7.0 at null", "7.0 at -1", "7.0 at -1");
         }
     }
 

@@ -334,7 +334,7 @@ function geofenceControls() {
         problem('$.geofence'),
         h(
             'p.hint',
-            'A geofence tests the location of each publication. For fixed sensors that send none, set edge.locate-entities to their category or *, or use a neighborhood.',
+            'A geofence tests the location of each publication. A fixed sensor that sends none is at its point in the world model. For lines and areas, use a neighborhood.',
         ),
     );
 }

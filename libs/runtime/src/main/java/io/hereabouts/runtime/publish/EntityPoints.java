@@ -1,68 +1,55 @@
 package io.hereabouts.runtime.publish;
 
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geometry.MarkerPoint;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.ops.HeapSizes;
-import io.hereabouts.runtime.ops.SharedBudget;
+import io.hereabouts.runtime.publish.PointTable.Row;
 import io.hereabouts.schemas.avro.Entity;
-import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Point;
+import org.locationtech.jts.io.WKBWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * The locations of the point entities in the categories of the setting {@code edge.locate-entities}, read from the
- * Kafka topic {@code entities}. A publication about such an entity gets the entity's location if it has no location of
- * its own. A table of {@link #markers} selects entities by their ids instead. Thread-safe.
+ * Knows which entities of the world model have a geometry, and where those are that are points. It reads the Kafka
+ * topic {@code entities}. A table of {@link #markers} also has a point for each line and area.
+ *
+ * <p>A lookup needs no request, so it neither delays a message nor depends on a resolver. Only the entities that are
+ * looked up take heap; see {@link PointTable}. Thread-safe.
  */
-public final class EntityPoints {
+public final class EntityPoints implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityPoints.class);
 
-    /** The value of {@code edge.locate-entities} that selects every category. */
-    private static final Category ALL = Category.of("*");
+    private static final int RECORDS_PER_LOG_LINE = 1_000_000;
+    private static final ByteBuffer NO_GEOMETRY = ByteBuffer.wrap(new WKBWriter().write(PhysicalEntity.NO_GEOMETRY));
 
-    /** The heap of a point and its entry in the map, without the entity id. */
-    private static final int ENTRY_BYTES = 70;
-
-    private final List<Category> categories;
     private final @Nullable String markerPrefix;
-    private final SharedBudget memory;
     private final Consumer<String> onChange;
-    private final Map<String, Location> points = new ConcurrentHashMap<>();
+    private final PointTable points = new PointTable();
     private volatile boolean hasWarned;
 
-    /**
-     * Creates an empty table, which is filled by {@link #load} or {@link #apply}.
-     *
-     * @param categories the value of {@code edge.locate-entities}, in which {@code *} selects all categories
-     */
-    public EntityPoints(List<Category> categories) {
-        this(categories, /* markerPrefix= */ null, new SharedBudget(Long.MAX_VALUE), id -> {});
+    /** Creates a table that is empty until {@link #load} is called. */
+    public EntityPoints() {
+        this(/* markerPrefix= */ null, id -> {});
     }
 
-    private EntityPoints(
-            List<Category> categories, @Nullable String markerPrefix, SharedBudget memory, Consumer<String> onChange) {
-        this.memory = memory;
-        this.categories = List.copyOf(categories);
+    private EntityPoints(@Nullable String markerPrefix, Consumer<String> onChange) {
         this.markerPrefix = markerPrefix;
         this.onChange = onChange;
     }
@@ -70,95 +57,99 @@ public final class EntityPoints {
     /**
      * Creates an empty table for the {@link MarkerPoint} of each entity whose id has a prefix.
      *
-     * @param memory the heap in bytes, beyond which further entities have no point
      * @param onChange receives the id of an entity that has been changed or deleted, on the reader's thread
      */
-    public static EntityPoints markers(String prefix, SharedBudget memory, Consumer<String> onChange) {
-        return new EntityPoints(List.of(ALL), prefix, memory, onChange);
+    public static EntityPoints markers(String prefix, Consumer<String> onChange) {
+        return new EntityPoints(prefix, onChange);
     }
 
     /**
-     * Reads the Kafka topic {@code entities} to its end. If there are no categories, Kafka is not contacted.
+     * Reads the Kafka topic {@code entities} to its end, which blocks.
      *
-     * @return a follower that keeps the locations up to date, which the caller must start and close; empty if there are
-     *     no categories
+     * @return a follower that keeps the points up to date, which the caller must start and close
+     * @throws org.apache.kafka.common.KafkaException if the Kafka topic cannot be read
+     * @throws IllegalStateException if the points do not fit into the temporary directory
      */
-    public Optional<TopicFollower> load(KafkaConnection kafka, TopicCatalogue topics, String clientId) {
-        if (categories.isEmpty()) {
-            return Optional.empty();
-        }
+    public TopicFollower load(KafkaConnection kafka, TopicCatalogue topics, String clientId) {
         TopicReader reader = TopicReader.open(TopicReader.longPolling(kafka.committedConsumer(clientId)));
         try {
-            reader.assign(topics.entities()).readToEnd(this::apply);
+            AtomicLong records = new AtomicLong();
+            reader.assign(topics.entities()).readToEnd(record -> {
+                apply(record);
+                if (records.incrementAndGet() % RECORDS_PER_LOG_LINE == 0) {
+                    LOG.info("Reading the world model: {} records of Kafka topic {} so far", records, record.topic());
+                }
+            });
         } catch (RuntimeException e) {
             reader.close();
             throw e;
         }
-        return Optional.of(TopicFollower.of(reader, this::apply));
+        return TopicFollower.of(reader, this::apply);
     }
 
-    /** Returns the location of an entity, or null if this table does not select the entity. */
+    /** Returns the point of an entity, or null if it has none. */
     public @Nullable Location of(String entity) {
-        return points.get(entity);
+        return points.get(entity).map(Row::point).orElse(null);
     }
 
-    /**
-     * Returns a copy of the publication with the location of its entity. Returns the publication unchanged if it
-     * already has a location, or if this table has no location for the entity.
-     */
-    public Publication locate(String entity, Publication publication) {
-        Location point = publication.getLocation() == null ? of(entity) : null;
-        return point == null
-                ? publication
-                : Publication.newBuilder(publication)
-                        .setLocation(new ReportedLocation(point).toRecord(/* shown= */ false))
-                        .build();
+    /** Returns whether the entity is in the world model, and is a point, a line or an area. */
+    public boolean hasGeometry(String entity) {
+        return points.get(entity).isPresent();
     }
 
-    /**
-     * Applies a record of the Kafka topic {@code entities}. The caller must pass only committed records, in the order
-     * of their partition.
-     */
-    public void apply(ConsumerRecord<byte[], byte[]> record) {
+    /** Returns whether any entity has a geometry and an id that begins with the prefix, which must come from a rule. */
+    public boolean hasPrefix(String prefix) {
+        return points.hasPrefix(prefix);
+    }
+
+    private void apply(ConsumerRecord<byte[], byte[]> record) {
         String id = new String(record.key(), StandardCharsets.UTF_8);
         if (markerPrefix == null || id.startsWith(markerPrefix)) {
-            long bytes = ENTRY_BYTES + HeapSizes.bytesOf(id);
-            boolean isNew = !points.containsKey(id);
-            boolean fits = !isNew || memory.available(null) >= bytes;
-            Location point = record.value() == null || !fits ? null : point(id, record.value());
-            if (!fits && !hasWarned) {
-                hasWarned = true;
-                LOG.warn(
-                        "Entities such as {} have no point, because the edge's memory for them is full; raise -Xmx",
-                        id);
+            Row row = record.value() == null ? null : read(id, record.value());
+            if (row == null) {
+                points.remove(id);
+            } else {
+                points.put(row);
             }
-            points.compute(id, (same, before) -> point);
-            memory.add(null, (point == null ? 0 : bytes) - (isNew ? 0 : bytes));
             onChange.accept(id);
         }
     }
 
-    private @Nullable Location point(String id, byte[] value) {
+    /** Returns null for an entity without a geometry. */
+    private @Nullable Row read(String id, byte[] value) {
         try {
             Entity entity = Framing.decode(value, Entity.class);
-            List<Double> point =
-                    markerPrefix != null && entity.getPoint().isEmpty() ? entity.getMarker() : entity.getPoint();
-            if (markerPrefix != null && point.isEmpty() && entity.getGeometry() != null) {
-                PhysicalEntity shape = EntityRecords.fromRecord(id, entity);
-                Point marker = shape.hasGeometry() ? MarkerPoint.of(shape.geometry()) : null;
-                return marker == null ? null : new Location(marker.getX(), marker.getY());
+            if (entity.getPoint().size() == 2) {
+                return new Row(id, locationOf(entity.getPoint()));
             }
-            return point.size() == 2
-                            && entity.getCategories().stream().map(Category::of).anyMatch(this::isWanted)
-                    ? new Location(point.get(0), point.get(1))
-                    : null;
+            boolean hasGeometry = entity.getGeometry() == null
+                    ? entity.getMarker().size() == 2
+                    : !entity.getGeometry().equals(NO_GEOMETRY);
+            return hasGeometry ? new Row(id, markerPrefix == null ? null : markerOf(id, entity)) : null;
         } catch (UndecodableException | IllegalArgumentException e) {
-            LOG.warn("Treating entity {} as having no point: {}", id, e.getMessage());
+            LOG.atLevel(hasWarned ? Level.DEBUG : Level.WARN)
+                    .log("Treating entity {} as having no point: {}", id, e.getMessage());
+            hasWarned = true;
             return null;
         }
     }
 
-    private boolean isWanted(Category category) {
-        return categories.stream().anyMatch(wanted -> wanted.equals(ALL) || wanted.selects(category));
+    private static @Nullable Location markerOf(String id, Entity entity) throws UndecodableException {
+        if (entity.getGeometry() == null) {
+            return locationOf(entity.getMarker());
+        }
+        PhysicalEntity shape = EntityRecords.fromRecord(id, entity);
+        Point marker = shape.hasGeometry() ? MarkerPoint.of(shape.geometry()) : null;
+        return marker == null ? null : new Location(marker.getX(), marker.getY());
+    }
+
+    private static Location locationOf(List<Double> lonLat) {
+        return new Location(lonLat.get(0), lonLat.get(1));
+    }
+
+    /** Deletes all points. */
+    @Override
+    public void close() {
+        points.close();
     }
 }

@@ -1,13 +1,11 @@
 package io.hereabouts.runtime.publish;
 
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
@@ -16,11 +14,11 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -66,7 +64,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final Producer<byte[], byte[]> producer;
     private final GenerationsTopic generations;
     private final ReplayThrottle throttle;
-    private final EntityPoints points;
+    private final @Nullable LazyPlaces places;
     private final int inFlight;
     private final Semaphore permits;
     private final AtomicLong acknowledged = new AtomicLong();
@@ -81,12 +79,12 @@ public final class KafkaPublicationSink implements PublicationSink {
             GenerationsTopic generations,
             ReplayThrottle throttle,
             TopicCatalogue topics,
-            EntityPoints points,
+            @Nullable LazyPlaces places,
             Supplier<Optional<String>> fullDisk,
             int inFlight) {
         this.fullDisk = fullDisk;
         this.started = started;
-        this.points = points;
+        this.places = places;
         this.producer = producer;
         this.generations = generations;
         this.throttle = throttle;
@@ -105,16 +103,16 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink open(
             KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, List.of(), inFlight, deliveryTimeout, /* leavesReserve= */ false);
+        return open(kafka, topics, /* names= */ null, inFlight, deliveryTimeout);
     }
 
+    /** @param names null unless the sink {@linkplain #openLikeEdge works like an edge} */
     private static KafkaPublicationSink open(
             KafkaConnection kafka,
             TopicCatalogue topics,
-            List<Category> located,
+            @Nullable UserPropertyNames names,
             int inFlight,
-            Duration deliveryTimeout,
-            boolean leavesReserve)
+            Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
         if (inFlight < 1 || deliveryTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
@@ -130,21 +128,18 @@ public final class KafkaPublicationSink implements PublicationSink {
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, deliveryTimeout.toMillis());
         Started started = new Started();
         try {
-            EntityPoints points = new EntityPoints(located);
-            points.load(kafka, topics, "hereabouts-replay-points")
-                    .map(started::add)
-                    .ifPresent(TopicFollower::start);
+            LazyPlaces places = names == null ? null : started.add(new LazyPlaces(kafka, topics, names));
             GenerationsTopic generations = started.add(GenerationsTopic.follow(
                     kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {}));
             ReplayThrottle throttle = started.add(ReplayThrottle.start(
                     kafka,
                     "hereabouts-replay-lag",
                     () -> topics.at(generations.now().published())));
-            Supplier<Optional<String>> fullDisk = leavesReserve
+            Supplier<Optional<String>> fullDisk = names != null
                     ? started.add(KafkaDisks.watch(kafka, "hereabouts-replay-disks", topics, line -> {}))::full
                     : Optional::empty;
             return new KafkaPublicationSink(
-                    started, new OrderedProducer(settings), generations, throttle, now, points, fullDisk, inFlight);
+                    started, new OrderedProducer(settings), generations, throttle, now, places, fullDisk, inFlight);
         } catch (TimeoutException | KafkaException e) {
             started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
@@ -158,13 +153,14 @@ public final class KafkaPublicationSink implements PublicationSink {
     }
 
     /**
-     * Connects to Kafka with the default limits. Publications about entities of these categories get their location
-     * from the world model, as on an edge with the setting {@code edge.locate-entities}. Like an edge, this sink
-     * refuses publications while {@linkplain KafkaDisks a disk of Kafka is almost full}.
+     * Connects to Kafka with the default limits. Like an edge, this sink {@linkplain EntityPlaces locates} the
+     * publications about points of the world model, and refuses publications while
+     * {@linkplain KafkaDisks a disk of Kafka is almost full}.
      */
-    public static KafkaPublicationSink open(KafkaConnection kafka, TopicCatalogue topics, List<Category> located)
+    public static KafkaPublicationSink openLikeEdge(
+            KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, located, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30), /* leavesReserve= */ true);
+        return open(kafka, topics, names, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
@@ -200,13 +196,17 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     @Override
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
-        write(entity, points.locate(entity.value(), publication));
-    }
-
-    @Override
-    public void sendWithoutFix(EntityId entity, Publication publication)
-            throws SinkFailedException, InterruptedException {
-        write(entity, publication);
+        throwIfFailed();
+        Publication located = publication;
+        try {
+            located = places == null ? publication : places.locate(entity.value(), publication);
+        } catch (InterruptException e) {
+            throw interrupted(e);
+        } catch (KafkaException | IllegalStateException e) {
+            failure.compareAndSet(null, e);
+            throwIfFailed();
+        }
+        write(entity, located);
     }
 
     /** Writes a command for the consumers of {@code publications} to every partition, under the given key. */

@@ -36,8 +36,8 @@ public interface PublicationSink extends AutoCloseable {
     void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException;
 
     /**
-     * Sends a publication like {@link #send}, for a row whose position is 0,0. A sink that locates publications at the
-     * point of their entity must not locate this one, because a vehicle would jump there whenever it loses its GPS fix.
+     * Sends a publication like {@link #send}, for a row whose position was left out, for example because it is 0,0.
+     * A sink that checks the entity ids then knows that the entity need not be in the world model.
      */
     default void sendWithoutFix(EntityId entity, Publication publication)
             throws SinkFailedException, InterruptedException {

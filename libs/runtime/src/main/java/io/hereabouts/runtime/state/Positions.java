@@ -121,7 +121,12 @@ public final class Positions implements HealthCheck, AutoCloseable {
 
     /** Returns where an entity is; null if it has no recent live fix, and while the positions are not loaded. */
     public @Nullable Position of(String entity) {
-        Known known = isLoaded() ? positions.get(entity) : null;
+        return isLoaded() ? readSoFar(entity) : null;
+    }
+
+    /** Works like {@link #of}, but also answers from the part that has been read while the positions are loading. */
+    public @Nullable Position readSoFar(String entity) {
+        Known known = positions.get(entity);
         return known != null && isRecent(known.position) ? known.position : null;
     }
 
