@@ -6,8 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
@@ -38,7 +36,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * HTTP server for each feed. Compares the answers with the models after each round, and the past states of the feeds at
  * the end. The rounds are dated in the last minutes, so that the test does not have to wait for them.
  */
-class AgreementIT implements Agreement.Api {
+class AgreementIT {
 
     private static final int ROUNDS = 6;
     private static final int MAX_AGE = Town.LAG / 2;
@@ -57,7 +54,8 @@ class AgreementIT implements Agreement.Api {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final TownModel model = new TownModel(MAX_AGE);
-    private final Agreement agreement = new Agreement(model, this, MAX_AGE);
+    private final ConsoleAnswers answers = new ConsoleAnswers(() -> this.api, MAX_AGE);
+    private final Agreement agreement = new Agreement(model, answers, MAX_AGE);
     private final Set<List<String>> publicationIds = ConcurrentHashMap.newKeySet();
     private final Map<String, MqttTestClient> devices = new HashMap<>();
     private final Map<FeedAgreement, FeedServer> feeds = new LinkedHashMap<>();
@@ -145,7 +143,7 @@ class AgreementIT implements Agreement.Api {
         RowMapping mapping = RowMapping.parseForFeed(feed.mapping());
         cluster.add(new FeedSourceConfig(feed.kind, url, mapping, Duration.ofMillis(100), line -> {})
                 .launch(cluster.settings(), cluster.topics, new SimpleMeterRegistry()));
-        feeds.put(new FeedAgreement(feed, agreement, this, maxAge), server);
+        feeds.put(new FeedAgreement(feed, agreement, answers, maxAge), server);
     }
 
     /** Gives each answer of a round to one poll, and the last one to all later polls. */
@@ -216,32 +214,5 @@ class AgreementIT implements Agreement.Api {
                     .as("%s gets a message to %s", entity, district.id())
                     .isEqualTo(district.contains(TownModel.position(entity, model.messages(entity, false))));
         });
-    }
-
-    @Override
-    public JsonNode state(Map<String, String> parameters) throws Exception {
-        String query = parameters.entrySet().stream()
-                .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), UTF_8))
-                .collect(Collectors.joining("&"));
-        return api.expect(200, "GET", "state?" + query, "").path("features");
-    }
-
-    @Override
-    public JsonNode ogc() throws Exception {
-        return new ObjectMapper()
-                .readTree(api.send("GET", "../ogc/collections/state/items?limit=100", "")
-                        .body())
-                .path("features");
-    }
-
-    @Override
-    public JsonNode series(List<String> entities, String field, String kind, long from, long to) throws Exception {
-        String query = "history/series?field=%s&kind=%s&step=%d&from=%s&to=%s"
-                .formatted(field, kind, Agreement.STEP, Agreement.timestamp(from), Agreement.timestamp(to));
-        query += kind.equals("level") ? "&maxAge=" + MAX_AGE : "";
-        JsonNode answer = entities.equals(Town.GARAGES)
-                ? api.expect(200, "POST", query, "{'stages': [{'categories': ['garage']}]}")
-                : api.expect(200, "GET", query + "&entity=" + entities.get(0), "");
-        return answer.path("series");
     }
 }
