@@ -1,6 +1,5 @@
 package io.hereabouts.runtime.settings;
 
-import io.hereabouts.model.entity.Category;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
@@ -296,13 +295,6 @@ public interface StackSettings {
          * If absent, locations never expire.
          */
         Optional<Duration> locationMaxAge();
-
-        /**
-         * The categories of entities whose location is added to publications, or {@code *} for all categories. If a
-         * publication has no location and its entity is a point in one of these categories, the publication gets that
-         * point as its location.
-         */
-        Optional<List<Category>> locateEntities();
 
         /** If true, a PUBLISH whose entity is not in the world model is rejected with reason code 0x83. */
         @WithDefault("false")

@@ -3,7 +3,6 @@ package io.hereabouts.runtime.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,14 +200,6 @@ class SettingsTest {
                 .containsEntry("security.protocol", "SSL")
                 .containsEntry("max.poll.records", "9")
                 .containsEntry("enable.auto.commit", false);
-    }
-
-    @Test
-    void shouldReadCategories() throws Exception {
-        StackSettings settings =
-                Settings.load(Optional.empty(), Map.of("edge.locate-entities", "parking,stop/bus"), Map.of());
-
-        assertThat(settings.edge().locateEntities()).contains(List.of(Category.of("parking"), Category.of("stop/bus")));
     }
 
     @Test
