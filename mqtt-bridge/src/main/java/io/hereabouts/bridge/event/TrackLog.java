@@ -231,7 +231,9 @@ final class TrackLog {
                     track.last.time(),
                     /* ahead= */ 0L,
                     visits,
-                    track.topic));
+                    track.topic,
+                    /* waiting= */ null,
+                    /* fixSources= */ 0L));
             bytes += track.bytes();
         }
         return Framing.encode(new TrackPage(List.copyOf(names.keySet()), stored));

@@ -79,12 +79,12 @@ public final class SchemaIds {
     public static final int FIELD_REPORT = BASE + 21;
     public static final int MEMBERS = BASE + 22;
     public static final int UPLOAD_WATERMARK = BASE + 23;
-    public static final int TRACK_PAGE = BASE + 60;
+    public static final int TRACK_PAGE = BASE + 64;
     public static final int ENVELOPE = BASE + 25;
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int BARRIER = BASE + 28;
     public static final int RELAYED_PUBLICATION = BASE + 31;
-    public static final int TRACKED_ENTITY = BASE + 62;
+    public static final int TRACKED_ENTITY = BASE + 63;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 52;
     public static final int EDGE_LEASE = BASE + 35;
@@ -142,6 +142,7 @@ public final class SchemaIds {
             Map.entry(BASE + 18, "queue_page-3.0.avsc"),
             Map.entry(BASE + 53, "queue_page-4.1.avsc"),
             Map.entry(BASE + 24, "track_page-4.1.avsc"),
+            Map.entry(BASE + 60, "track_page-4.2.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),

@@ -373,7 +373,10 @@ public final class EntityTrack {
                 contributions.toStored(),
                 values.replayed().payloads(),
                 late.toRecords(),
-                hasOwnPosition);
+                hasOwnPosition,
+                /* waitingFix= */ null,
+                /* waitingReplayedFix= */ null,
+                /* fixSources= */ -1L);
     }
 
     /**

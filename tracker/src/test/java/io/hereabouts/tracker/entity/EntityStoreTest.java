@@ -39,7 +39,7 @@ class EntityStoreTest {
     private static TrackedEntity heardAt(long time) {
         return new TrackedEntity(
                 time, "", null, List.of(), List.of(), List.of(), 0L, true, null, List.of(), List.of(), List.of(),
-                List.of(), List.of(), List.of(), List.of(), false);
+                List.of(), List.of(), List.of(), List.of(), false, null, null, -1L);
     }
 
     private void put(String entity, long time) {
