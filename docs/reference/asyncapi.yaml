@@ -431,6 +431,9 @@ components:
         hysteresis:
           type: string
           description: The meters that a position must be outside the area to cause an `exit`. The default is 20.
+        max-speed:
+          type: string
+          description: The km/h above which a jump of over 500 m waits for the next fix, or `off`. The default is 300.
     SubackProperties:
       x-packet: SUBACK
       description: The user properties of a SUBACK.

@@ -9,6 +9,8 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.event.StrayRule;
+import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
@@ -100,6 +102,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     private TopologyTestDriver driver;
     private RuleSet document = RuleSet.NONE;
     private RuleTimes times = RuleTimes.NONE;
+    private boolean detectsStrayFixes;
     private long now = START.toEpochMilli();
     private Uptime latest = Uptime.NONE.plus(0, now);
     private long processedUntil = now;
@@ -225,7 +228,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     /** Like {@link #useRules}, but the previous rules still apply to the publications before a time. */
     public void changeRules(String yaml, long changedAt) throws Exception {
-        document = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
+        document = parse(yaml);
         resolver.update(document, times, changedAt, Duration.ZERO);
     }
 
@@ -233,6 +236,44 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
     public void addRules(String yaml, long addedAt, String... paths) throws Exception {
         times = new RuleTimes(Stream.of(paths).collect(Collectors.toMap(path -> path, path -> addedAt)));
         useRules(yaml);
+    }
+
+    /**
+     * Gives the rules from now on the default {@code max-speed}. Otherwise it is off unless a collection sets it,
+     * because most tests move their entities in jumps.
+     */
+    public void detectStrayFixes() {
+        detectsStrayFixes = true;
+    }
+
+    private RuleSet parse(String yaml) throws Exception {
+        RuleSet rules = RuleSet.parse(yaml, DescriptorLimits.DEFAULT);
+        return detectsStrayFixes
+                ? rules
+                : new RuleSet(
+                        rules.digest(),
+                        rules.devices(),
+                        rules.collections().stream()
+                                .map(TrackerDriver::allowingJumps)
+                                .toList(),
+                        rules.silenceRules(),
+                        rules.aggregates(),
+                        rules.alarms(),
+                        rules.webhooks(),
+                        rules.history());
+    }
+
+    private static CollectionRule allowingJumps(CollectionRule rule) {
+        Detection wanted = rule.detection();
+        double maxSpeed = StrayRule.combine(wanted.maxSpeed(), StrayRule.OFF.maxSpeed());
+        return new CollectionRule(
+                rule.name(),
+                rule.geofences(),
+                rule.distance(),
+                rule.topic(),
+                new Detection(wanted.events(), wanted.dwell(), wanted.hysteresis(), maxSpeed),
+                rule.properties(),
+                rule.payload());
     }
 
     public void useNoRules() throws Exception {

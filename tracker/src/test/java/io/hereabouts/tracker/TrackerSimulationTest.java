@@ -234,7 +234,8 @@ class TrackerSimulationTest {
     /** Publishes a message after a position that must cause no event, or lets the tracker fail over. */
     private void disturb(int phase, Position last) throws Exception {
         if (phase == 3) {
-            pass(1);
+            // After this interval, the stray fix waits until the next fix has come.
+            pass(45);
             tracker.publish("disturbed", publicationOf(new Position(50_000, tracker.now(), last.topic, last.speed)));
         } else if (phase == 5) {
             long wrongTime = random.nextBoolean() ? 0 : tracker.now() + 280_000;

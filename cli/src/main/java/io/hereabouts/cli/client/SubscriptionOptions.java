@@ -78,6 +78,12 @@ public final class SubscriptionOptions {
             description = "distance that an entity must be outside the geofence to cause the event exit; default: 20")
     private @Nullable String hysteresis;
 
+    @Option(
+            names = "--max-speed",
+            paramLabel = "KM/H",
+            description = "speed above which a jump of over 500 m waits for the next fix, or off; default: 300")
+    private @Nullable String maxSpeed;
+
     /**
      * Builds the CONNECT packet, with the client's location if one is given. Prints a warning to {@code err} if the
      * geofence is {@code AROUND} and the location is missing.
@@ -152,6 +158,9 @@ public final class SubscriptionOptions {
         }
         if (hysteresis != null) {
             properties = properties.add(names.hysteresis(), hysteresis);
+        }
+        if (maxSpeed != null) {
+            properties = properties.add(names.maxSpeed(), maxSpeed);
         }
         return properties.build();
     }

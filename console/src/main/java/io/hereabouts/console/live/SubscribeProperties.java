@@ -29,7 +29,8 @@ final class SubscribeProperties {
             NAMES.contentFilter(),
             NAMES.detect(),
             NAMES.dwell(),
-            NAMES.hysteresis());
+            NAMES.hysteresis(),
+            NAMES.maxSpeed());
 
     private final Map<String, String> values = new HashMap<>();
 

@@ -25,7 +25,8 @@ final class UserPropertySpelling {
                 names.geofence(),
                 names.geofenceId(),
                 names.contentFilter(),
-                names.hysteresis());
+                names.hysteresis(),
+                names.maxSpeed());
         // If a prefix is configured, names without that prefix belong to the application and are not checked.
         String prefix = names.prefix();
         return properties.all().stream()

@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import com.google.common.base.Suppliers;
 import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.event.ForgottenEntities;
@@ -15,11 +16,14 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +31,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +52,11 @@ public final class FanOut {
      * subscriptions, the index of client locations is used.
      */
     private static final int MAX_WITHOUT_INDEX = 32;
+
+    private static final Comparator<WaitingDelivery> DELIVERY_ORDER = Comparator.comparingLong(
+                    WaitingDelivery::getAppendedAt)
+            .thenComparing(WaitingDelivery::getKafkaTopic)
+            .thenComparingLong(WaitingDelivery::getOffset);
 
     /** The clients that connected with {@code upgrade-qos}, whose sessions treat QoS 0 publications as QoS 1. */
     private final Set<String> upgrading = new HashSet<>();
@@ -93,18 +105,44 @@ public final class FanOut {
     }
 
     /**
-     * Returns the copies of a delivery for one client. Also advances that client's event state, and includes the
-     * resulting events.
+     * Passes on the copies that report the events of fixes that have waited, oldest first. They precede the copies of
+     * the delivery that has ended the wait.
      */
-    public List<Recipient> expand(List<Long> handles, Routed routed, String client) {
-        return expand(handles, routed.message(), name -> true, detect(handles, routed, client::equals)).stream()
-                .filter(each -> each.client().equals(client))
-                .toList();
+    public void expandWaited(List<Detected> detected, BiConsumer<Waited, Recipient> each) {
+        Map<WaitingDelivery, List<Detected>> byDelivery = new TreeMap<>(DELIVERY_ORDER);
+        for (Detected event : detected) {
+            if (event.waited() != null) {
+                byDelivery
+                        .computeIfAbsent(event.waited(), first -> new ArrayList<>())
+                        .add(new Detected(event.subscription(), event.event(), event.covered()));
+            }
+        }
+        byDelivery.forEach((delivery, its) -> decode(delivery)
+                .ifPresent(waited -> expand(List.of(), waited.message(), none -> false, its)
+                        .forEach(recipient -> each.accept(waited, recipient))));
+    }
+
+    /** Returns the events of the fixes whose wait has ended; see {@link Events#releaseDue}. */
+    public List<Detected> releaseDue(long now) {
+        Map<WaitingDelivery, Optional<Waited>> decoded = new TreeMap<>(DELIVERY_ORDER);
+        return events.releaseDue(
+                now,
+                (client, delivery, detection) -> decoded.computeIfAbsent(delivery, this::decode)
+                        .ifPresentOrElse(waited -> matcher.detect(client, waited.message(), detection), detection));
+    }
+
+    private Optional<Waited> decode(WaitingDelivery delivery) {
+        try {
+            return Optional.of(Waited.of(delivery));
+        } catch (UndecodableException e) {
+            metrics.ignored("undecodable");
+            return Optional.empty();
+        }
     }
 
     /**
      * Returns the recipients of a message among the subscriptions that pass {@code included}, together with the
-     * recipients of the {@code detected} events.
+     * recipients of those {@code detected} events that have not {@linkplain #expandWaited waited}.
      */
     public List<Recipient> expand(
             List<Long> handles, Message message, Predicate<Subscription> included, List<Detected> detected) {
@@ -161,8 +199,9 @@ public final class FanOut {
         }
         for (Detected event : detected) {
             Subscription subscription = event.subscription();
-            if (!isLocal(subscription, publication) && matcher.passesContentFilter(subscription, message)) {
-
+            if (event.waited() == null
+                    && !isLocal(subscription, publication)
+                    && matcher.passesContentFilter(subscription, message)) {
                 overlapping
                         .computeIfAbsent(subscription.client(), client -> new Recipients(needsCauses(client)))
                         .detected(event);
@@ -248,7 +287,9 @@ public final class FanOut {
         if (fix == null) {
             return List.of();
         }
-        return events.detect(message.publication().getTopic(), handles, fix, isForAll, (client, detection) -> {
+        String topic = message.publication().getTopic();
+        Supplier<WaitingDelivery> delivery = Suppliers.memoize(() -> Waited.toRecord(routed));
+        return events.detect(topic, handles, fix, delivery, isForAll, (client, detection) -> {
             if (isNew.test(client) && isInside(client, message)) {
                 matcher.detect(client, message, detection);
             }

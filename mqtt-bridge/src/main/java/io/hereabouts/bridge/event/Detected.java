@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.model.geofence.Event;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.subscription.Subscription;
 import org.jspecify.annotations.Nullable;
 
@@ -9,15 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param covered whether the fix that caused the event is inside the subscription's area
  * @param gone null unless the event is the exit of a forgotten entity
+ * @param waited the earlier delivery whose fix has caused the event after a wait; null if the present one has
  */
 public record Detected(
         Subscription subscription,
         Event event,
         boolean covered,
-        @Nullable Gone gone) {
+        @Nullable Gone gone,
+        @Nullable WaitingDelivery waited) {
 
-    /** Creates an event that a fix has caused. */
+    /** Creates an event that a fix has caused at once. */
     public Detected(Subscription subscription, Event event, boolean covered) {
-        this(subscription, event, covered, null);
+        this(subscription, event, covered, null, null);
     }
 }

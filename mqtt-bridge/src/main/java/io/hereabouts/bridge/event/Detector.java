@@ -3,11 +3,14 @@ package io.hereabouts.bridge.event;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,8 +19,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +44,18 @@ final class Detector {
      * @param near the detector's fences that may cover the fix
      * @param shared the last fix that the group is about to record for the thing; null if the group does not record
      *     this fix
+     * @param delivery supplies the delivery of the fix, in case the fix has to wait
      */
     record Offer(
             String topic,
             Fix fix,
             List<Long> handles,
             List<Fence> near,
-            @Nullable LastFix shared) {}
+            @Nullable LastFix shared,
+            Supplier<WaitingDelivery> delivery) {}
+
+    /** The number of fences up to which testing all of them is cheaper than searching the group's index. */
+    private static final int FEW_FENCES = 16;
 
     final TrackLog log;
     final DetectorGroup group;
@@ -76,6 +87,10 @@ final class Detector {
     private final Map<String, Track> outside = new LinkedHashMap<>(2, 0.75f, true);
 
     private final Map<String, Track> inside = new LinkedHashMap<>(2, 0.75f, true);
+
+    /** The number of fences for each value of {@code max-speed} that a subscription gives. */
+    private final NavigableMap<Double, Integer> maxSpeeds = new TreeMap<>();
+
     private final LongConsumer memory;
     private int detectingCross;
     private long copiedUpTo;
@@ -122,6 +137,11 @@ final class Detector {
 
     private void count(Fence fence, int sign) {
         handles.merge(fence.subscription.handle(), sign, (a, b) -> a + b == 0 ? null : a + b);
+        double maxSpeed = fence.detection().maxSpeed();
+        if (maxSpeed != Detection.UNSET) {
+            maxSpeeds.merge(maxSpeed, sign, (a, b) -> a + b == 0 ? null : a + b);
+        }
+        group.countSpeed(StrayRule.of(maxSpeed), sign);
         if (fence.detects(Event.CROSS)) {
             detectingCross += sign;
             log.detectingCross += sign;
@@ -136,8 +156,14 @@ final class Detector {
         return !Collections.disjoint(handles.keySet(), routed);
     }
 
+    /** Returns the rule for all fences, which share the tracks; see {@link StrayRule#combine}. */
+    private StrayRule strayRule() {
+        return StrayRule.of(maxSpeeds.isEmpty() ? Detection.UNSET : maxSpeeds.firstKey());
+    }
+
     /**
-     * Applies a fix to the track of its moving thing, and adds the resulting events to {@code out}.
+     * Applies a fix to the track of its moving thing, and adds the resulting events to {@code out}. The fix first
+     * decides about a fix that waits, and waits itself if it could be a stray fix.
      *
      * @return false if the fix was ignored, because it is older than the thing's last fix
      * @throws TooComplexException if the geometry tests exceed their work budget; the fix then causes no event
@@ -145,27 +171,84 @@ final class Detector {
     boolean detect(Offer offer, List<Detected> out) {
         Fix fix = offer.fix();
         Track before = stateOf(fix.thing());
+        Jump waiting = before.waiting;
+        if (waiting != null && waiting.isOverAt(fix)) {
+            release(before, out);
+            return detect(offer, out);
+        }
         if (before.last.isNewerThan(fix)) {
             return false;
         }
         LastFix next = before.last.advance(fix);
-        LastFix shared = offer.shared();
-        List<Visit<Fence>> visits = before.visits;
-        try {
-            visits = visitsAfter(before, offer, out);
-        } finally {
-            // If the new last fix equals the group's, the track reuses the group's object to save memory.
-            log.trackChanged(update(
-                    fix.thing(),
-                    shared != null && shared.equals(next) ? shared : next,
-                    visits,
-                    offer.topic(),
-                    shared != null));
+        if (waiting != null) {
+            switch (StrayRule.judge(before.last, waiting.position(), next)) {
+                case REPEATS -> {
+                    return true;
+                }
+                case PRECEDES -> {
+                    if (!strayRule().isStray(before.last, next, waiting.position())) {
+                        apply(before, offer, waiting, out, null);
+                    }
+                    return true;
+                }
+                case CONFIRMS -> {
+                    release(before, out);
+                    return detect(offer, out);
+                }
+                case REFUTES -> {}
+            }
+        }
+        WaitingDelivery delivery =
+                strayRule().isJump(before.last, next) ? offer.delivery().get() : null;
+        if (delivery != null && delivery.getPublication().remaining() <= Jump.MAX_PUBLICATION_BYTES) {
+            Jump jump = new Jump(before.last, offer, delivery);
+            log.trackChanged(update(fix.thing(), before.last, before.visits, before.topic, /* isShared= */ false, jump));
+        } else {
+            apply(before, offer, null, out, null);
         }
         return true;
     }
 
-    private List<Visit<Fence>> visitsAfter(Track before, Offer offer, List<Detected> out) {
+    /** Lets the waiting fix of a track count, and adds its events to {@code out}. */
+    void release(Track track, List<Detected> out) {
+        Track before = stateOf(track.thing);
+        Jump jump = Objects.requireNonNull(before.waiting);
+        Fix fix = jump.toFix(track.thing);
+        List<Long> routed = jump.stored.getHandles();
+        List<Fence> near = new ArrayList<>(
+                fences.size() <= FEW_FENCES ? fences.values() : group.fencesNear(this, fix, routed));
+        near.removeIf(fence -> !fence.isRoutedBy(routed));
+        WaitingDelivery delivery = jump.stored.getDelivery();
+        apply(before, new Offer(jump.stored.getTopic(), fix, routed, near, null, () -> delivery), null, out, delivery);
+    }
+
+    /**
+     * Makes a fix the last one of its thing.
+     *
+     * @param waiting the fix that waits afterward
+     * @param waited the delivery of the fix if that fix has waited
+     */
+    private void apply(
+            Track before, Offer offer, @Nullable Jump waiting, List<Detected> out, @Nullable WaitingDelivery waited) {
+        LastFix next = before.last.advance(offer.fix());
+        LastFix shared = offer.shared();
+        List<Visit<Fence>> visits = before.visits;
+        try {
+            visits = visitsAfter(before, offer, out, waited);
+        } finally {
+            // If the new last fix equals the group's, the track reuses the group's object to save memory.
+            log.trackChanged(update(
+                    before.thing,
+                    shared != null && shared.equals(next) ? shared : next,
+                    visits,
+                    offer.topic(),
+                    shared != null,
+                    waiting));
+        }
+    }
+
+    private List<Visit<Fence>> visitsAfter(
+            Track before, Offer offer, List<Detected> out, @Nullable WaitingDelivery waited) {
         Fix fix = offer.fix();
         List<Visit<Fence>> tested = new ArrayList<>();
         List<Visit<Fence>> after = new ArrayList<>();
@@ -182,7 +265,9 @@ final class Detector {
         }
         candidates.removeIf(fence -> fence.surrounds(fix.thing()));
         EventRule.Result<Fence> result = EventRule.apply(before.last, tested, fix, candidates);
-        result.events().forEach(each -> out.add(new Detected(each.fence().subscription, each.event(), each.covered())));
+        for (EventRule.Occurrence<Fence> each : result.events()) {
+            out.add(new Detected(each.fence().subscription, each.event(), each.covered(), null, waited));
+        }
         if (!result.events().isEmpty()) {
             log.recordEvent(fix.offset(), before);
         }
@@ -205,11 +290,11 @@ final class Detector {
         for (Visit<Fence> visit : before.visits) {
             Fence fence = visit.fence();
             if (isReported && !fence.removed && fence.detects(Event.EXIT)) {
-                out.add(new Detected(fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic)));
+                out.add(new Detected(fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic), null));
             }
         }
         log.recordEvent(offset, before);
-        log.trackChanged(update(entity, LastFix.NONE, List.of(), "", /* isShared= */ true));
+        log.trackChanged(update(entity, LastFix.NONE, List.of(), "", /* isShared= */ true, null));
     }
 
     /** Computes the events that a fix would cause for one subscription, without applying the fix. */
@@ -236,12 +321,14 @@ final class Detector {
         Track own = find(thing);
         LastFix last = own == null ? LastFix.NONE : own.last;
         SharedFixes.Entry shared = group.fixes.get(thing);
-        return new Track(
+        Track copy = new Track(
                 this,
                 thing,
                 shared != null && supersedes(shared, own) ? shared.last : last,
                 own == null ? List.of() : own.visits,
                 own == null ? "" : own.topic);
+        copy.waiting = own == null ? null : own.waiting;
+        return copy;
     }
 
     /**
@@ -265,7 +352,7 @@ final class Detector {
         if (detectingCross > 0) {
             group.fixes.forEachAfter(copiedUpTo, shared -> {
                 if (supersedes(shared, find(shared.thing))) {
-                    log.trackChanged(update(shared.thing, shared.last, List.of(), "", /* isShared= */ true));
+                    log.trackChanged(update(shared.thing, shared.last, List.of(), "", /* isShared= */ true, null));
                 }
             });
             copiedUpTo = group.fixes.nextNumber();
@@ -282,8 +369,15 @@ final class Detector {
      *
      * @param topic the topic name of the last fix
      * @param isShared whether the group has the same last fix, and can therefore find the thing's next crossing
+     * @param waiting the fix that waits; null for none
      */
-    Track update(String thing, LastFix last, List<Visit<Fence>> visits, String topic, boolean isShared) {
+    Track update(
+            String thing,
+            LastFix last,
+            List<Visit<Fence>> visits,
+            String topic,
+            boolean isShared,
+            @Nullable Jump waiting) {
         Track track = find(thing);
         if (track == null) {
             track = new Track(this, thing, last, List.of(), "");
@@ -299,8 +393,9 @@ final class Detector {
         track.last = last;
         track.visit(visits);
         track.topic = visits.isEmpty() || topic.length() > Gone.MAX_TOPIC_LENGTH ? "" : topic;
+        log.setWaiting(track, waiting);
         account(track.bytes());
-        group.setFollowed(track, !visits.isEmpty() || (detectingCross > 0 && !isShared));
+        group.setFollowed(track, waiting != null || !visits.isEmpty() || (detectingCross > 0 && !isShared));
         return track;
     }
 
@@ -326,20 +421,21 @@ final class Detector {
 
     private void evictOldest(Map<String, Track> tracks) {
         Iterator<Track> oldest = tracks.values().iterator();
-        release(oldest.next());
+        discard(oldest.next());
         oldest.remove();
     }
 
     /** Releases all tracks, and removes the detector from its group. Call it after the last fence has been removed. */
     void close() {
-        tracks().forEach(this::release);
+        tracks().forEach(this::discard);
         group.detectors.remove(this);
     }
 
-    private void release(Track track) {
+    private void discard(Track track) {
         group.setFollowed(track, false);
         group.index.remove(track);
         account(-track.bytes());
+        log.setWaiting(track, null);
     }
 
     private void account(long change) {

@@ -2,10 +2,12 @@ package io.hereabouts.bridge.event;
 
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,9 @@ final class DetectorGroup {
 
     private final Map<Long, Fences> byHandle = new HashMap<>(2);
 
+    /** The number of fences for each maximum speed. */
+    private final NavigableMap<Double, Integer> maxSpeeds = new TreeMap<>();
+
     /**
      * For each moving thing, the detectors that must get its next fix, wherever that is. A set with one detector may be
      * immutable, which saves memory.
@@ -89,6 +95,10 @@ final class DetectorGroup {
         }
     }
 
+    void countSpeed(StrayRule rule, int sign) {
+        maxSpeeds.merge(rule.maxSpeed(), sign, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
     void setFollowed(Track track, boolean followed) {
         if (track.followed == followed) {
             return;
@@ -114,7 +124,13 @@ final class DetectorGroup {
      * @param isForAll whether the fix is meant for all sessions that are not catching up. If not, the group does not
      *     record the fix.
      */
-    void offer(String topic, Fix fix, List<Long> handles, boolean isForAll, BiConsumer<Detector, Detector.Offer> each) {
+    void offer(
+            String topic,
+            Fix fix,
+            List<Long> handles,
+            Supplier<WaitingDelivery> delivery,
+            boolean isForAll,
+            BiConsumer<Detector, Detector.Offer> each) {
         List<Long> routed = new ArrayList<>(handles);
         routed.retainAll(byHandle.keySet());
         if (routed.isEmpty()) {
@@ -135,12 +151,21 @@ final class DetectorGroup {
             // therefore record the fix itself, unless that detector already uses a newer fix of the group.
             long lateUpTo = isForAll && known != null && known.handles.containsAll(routed) ? known.number : 0;
             detectingCross.tailMap(lateUpTo).values().forEach(include);
+        } else if (!detectingCross.isEmpty() && StrayRule.of(maxSpeeds.firstKey()).isJump(before, shared)) {
+            // No crossing may start at a stray fix, so each of these detectors must decide about the jump.
+            detectingCross.values().forEach(include);
         }
         concerned.forEach(
-                (detector, near) -> each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared)));
+                (detector, near) -> each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared, delivery)));
         if (shared != null) {
             fixes.put(fix.thing(), shared, routed);
         }
+    }
+
+    /** Returns the fences of one detector that may cover a fix. */
+    List<Fence> fencesNear(Detector detector, Fix fix, List<Long> handles) {
+        List<Long> routed = handles.stream().filter(byHandle::containsKey).toList();
+        return findNear(fix, routed, null).getOrDefault(detector, List.of());
     }
 
     /**

@@ -9,12 +9,14 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.avro.StoredEvents;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
     public record Preview(boolean hasEntered, boolean isLate, List<Event> events) {}
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
+    private final Set<TrackLog> withWaiting = new LinkedHashSet<>();
     private final TopicTree<DetectorGroup> byFilter = new TopicTree<>();
     private final ThingIndex index = new ThingIndex();
     private final EdgeMetrics metrics;
@@ -86,7 +90,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     @Override
     public void put(Subscription subscription, @Nullable Area area) {
-        TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog(client, catchingUp));
+        TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog(client, catchingUp, withWaiting));
         log.detectors
                 .computeIfAbsent(subscription.topicFilter(), filter -> {
                     DetectorGroup group =
@@ -135,15 +139,22 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     /**
      * Applies a fix to the sessions that it may affect, and returns the resulting events, sorted by {@link Event}.
+     * They include the events of the {@linkplain Detected#waited waiting fixes} that this fix confirms.
      *
      * @param handles identify the neighborhoods and regions that the delivery of the fix has matched
+     * @param delivery supplies that delivery, if the fix has to wait
      * @param isForAll whether the fix is meant for all sessions that are not catching up. If not, it cannot be recorded
      *     once for all of them, so it is offered to every session that detects {@code cross}.
      * @param sessions receives the client id of each affected session, with a task that applies the fix. The callback
      *     must run that task if the fix is new to the session.
      */
     public List<Detected> detect(
-            String topic, List<Long> handles, Fix fix, boolean isForAll, BiConsumer<String, Runnable> sessions) {
+            String topic,
+            List<Long> handles,
+            Fix fix,
+            Supplier<WaitingDelivery> delivery,
+            boolean isForAll,
+            BiConsumer<String, Runnable> sessions) {
         Fix tracked = fix.isLive() ? fix : ofReplayedThing(fix);
         List<Detected> detected = new ArrayList<>();
         BiConsumer<Detector, Detector.Offer> detection =
@@ -153,9 +164,56 @@ public final class Events implements SubscriptionTable.DetectionListener {
                     }
                 });
         byFilter.forEachMatching(topic, group -> {
-            group.offer(topic, tracked, handles, isForAll, detection);
+            group.offer(topic, tracked, handles, delivery, isForAll, detection);
             evictIfFull();
         });
+        return counted(detected);
+    }
+
+    /** Runs the detection of one session for a delivery that has waited. */
+    public interface Release {
+        void run(String client, WaitingDelivery delivery, Runnable detection);
+    }
+
+    /**
+     * Lets the fixes count that have waited in vain for a next fix, and returns their events. Must be called
+     * periodically. Takes time proportional to the number of waiting fixes.
+     *
+     * @param now milliseconds since 1970
+     */
+    public List<Detected> releaseDue(long now, Release sessions) {
+        List<Track> due = new ArrayList<>();
+        for (TrackLog log : withWaiting) {
+            if (!log.isCatchingUp()) {
+                log.waiting.stream()
+                        .filter(track -> Objects.requireNonNull(track.waiting).isDue(now))
+                        .forEach(due::add);
+            }
+        }
+        List<Detected> detected = new ArrayList<>();
+        for (Track track : due) {
+            Jump jump = track.waiting;
+            if (jump != null) {
+                Detector detector = track.detector;
+                sessions.run(detector.log.client, jump.stored.getDelivery(), () -> detector.release(track, detected));
+            }
+        }
+        return counted(detected);
+    }
+
+    /** Passes on the Kafka topic and the offset of each delivery that waits for a client, and so must be kept. */
+    public void forEachWaiting(String client, BiConsumer<String, Long> each) {
+        log(client).ifPresent(log -> log.forEachWaiting(each));
+    }
+
+    /** Returns the lowest offset of the waiting deliveries in a Kafka topic; {@link Long#MAX_VALUE} if none waits. */
+    public long lowestWaitingIn(String topic) {
+        Map<String, Long> lowest = new HashMap<>();
+        withWaiting.forEach(log -> log.forEachWaiting((in, offset) -> lowest.merge(in, offset, Math::min)));
+        return lowest.getOrDefault(topic, Long.MAX_VALUE);
+    }
+
+    private List<Detected> counted(List<Detected> detected) {
         detected.sort(Comparator.comparing(Detected::event));
         detected.forEach(each -> metrics.event(each.event()));
         return detected;

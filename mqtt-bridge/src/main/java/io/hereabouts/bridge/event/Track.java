@@ -3,6 +3,7 @@ package io.hereabouts.bridge.event;
 import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.event.Visit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that one {@link Detector} keeps for one moving thing: its last fix, and the fences that it is inside.
@@ -29,6 +30,10 @@ final class Track extends ThingIndex.State {
     /** True if the detector must get the thing's next fix wherever that is, for example to detect an exit. */
     boolean followed;
 
+    /** A fix after the last one that could be a stray fix; null if none waits. */
+    @Nullable
+    Jump waiting;
+
     Track(Detector detector, String thing, LastFix last, List<Visit<Fence>> visits, String topic) {
         super(thing, last);
         this.topic = topic;
@@ -43,6 +48,9 @@ final class Track extends ThingIndex.State {
 
     /** Returns the estimated memory of this track, in bytes. */
     long bytes() {
-        return BYTES + 2L * (thing.length() + topic.length()) + (long) VISIT_BYTES * visits.size();
+        return BYTES
+                + 2L * (thing.length() + topic.length())
+                + (long) VISIT_BYTES * visits.size()
+                + (waiting == null ? 0 : waiting.bytes());
     }
 }

@@ -5,9 +5,11 @@ import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StoredEvents;
+import io.hereabouts.schemas.avro.StoredJump;
 import io.hereabouts.schemas.avro.StoredTrack;
 import io.hereabouts.schemas.avro.StoredVisit;
 import io.hereabouts.schemas.avro.TrackPage;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -21,7 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -52,6 +56,10 @@ final class TrackLog {
     /** The number of the session's fences that detect {@code cross}. */
     int detectingCross;
 
+    /** The session's tracks that have a waiting fix. */
+    final Set<Track> waiting = new LinkedHashSet<>(0);
+
+    private final Set<TrackLog> withWaiting;
     private final Predicate<String> catchingUp;
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2);
 
@@ -88,14 +96,36 @@ final class TrackLog {
      * Creates the empty event state of a session.
      *
      * @param catchingUp returns whether a client's session is still reading deliveries that it has missed
+     * @param withWaiting the sessions of the edge that have a waiting fix. This session adds and removes itself.
      */
-    TrackLog(String client, Predicate<String> catchingUp) {
+    TrackLog(String client, Predicate<String> catchingUp, Set<TrackLog> withWaiting) {
+        this.withWaiting = withWaiting;
         this.client = client;
         this.catchingUp = catchingUp;
     }
 
     boolean isCatchingUp() {
         return catchingUp.test(client);
+    }
+
+    /** Sets the waiting fix of a track; null for none. */
+    void setWaiting(Track track, @Nullable Jump jump) {
+        if (jump != null) {
+            waiting.add(track);
+            withWaiting.add(this);
+        } else if (track.waiting != null && waiting.remove(track) && waiting.isEmpty()) {
+            withWaiting.remove(this);
+        }
+        track.waiting = jump;
+    }
+
+    /** Passes the Kafka topic and the offset of each waiting delivery to the consumer. */
+    void forEachWaiting(BiConsumer<String, Long> each) {
+        for (Track track : waiting) {
+            WaitingDelivery delivery =
+                    Objects.requireNonNull(track.waiting).stored.getDelivery();
+            each.accept(delivery.getKafkaTopic(), delivery.getOffset());
+        }
     }
 
     void trackChanged(Track track) {
@@ -130,7 +160,7 @@ final class TrackLog {
 
     /** Returns whether the session must resume at its own cursor; see {@link Events#needOwnCursor}. */
     boolean needsOwnCursor() {
-        return unstored || detectingCross > 0;
+        return unstored || detectingCross > 0 || !waiting.isEmpty();
     }
 
     boolean isOutdated() {
@@ -162,7 +192,7 @@ final class TrackLog {
         if (changed.size() > MAX_RECENT
                 || changed.stream().mapToLong(Track::bytes).sum() >= PAGE_BYTES) {
             for (Iterator<Track> rest = changed.iterator(); rest.hasNext(); ) {
-                pages.put(nextPage++, page(rest));
+                pages.put(nextPage++, page(rest, /* withJumps= */ true));
             }
             logged += changed.size();
             changed = List.of();
@@ -171,7 +201,7 @@ final class TrackLog {
         outdated = false;
         unstored = false;
         return new Events.Stored(
-                new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator()))),
+                new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator(), /* withJumps= */ true))),
                 new LinkedHashMap<>(pages));
     }
 
@@ -190,7 +220,8 @@ final class TrackLog {
      * {@link Events#export}.
      *
      * <p>A track without events since that offset is exported in its current state. That is harmless: its earlier fixes
-     * will be ignored as outdated, and they caused no events the first time either.
+     * will be ignored as outdated, and they caused no events the first time either. A waiting fix is omitted,
+     * because its delivery has another offset on the next edge.
      */
     @Nullable
     StoredEvents export(long from) {
@@ -199,9 +230,12 @@ final class TrackLog {
         }
         detectors.values().forEach(Detector::copySharedFixes);
         Map<Map.Entry<Detector, String>, Track> earlier = new HashMap<>();
-        undo.forEach(each -> earlier.putIfAbsent(Map.entry(each.before.detector, each.before.thing), each.before));
+        // The event of a fix that has waited is recorded after events with higher offsets.
+        undo.stream()
+                .filter(each -> each.offset >= from)
+                .forEach(each -> earlier.putIfAbsent(Map.entry(each.before.detector, each.before.thing), each.before));
         Stream<Track> then = tracks().map(track -> earlier.getOrDefault(Map.entry(track.detector, track.thing), track));
-        return new StoredEvents(0L, 0, ByteBuffer.wrap(page(then.iterator())));
+        return new StoredEvents(0L, 0, ByteBuffer.wrap(page(then.iterator(), /* withJumps= */ false)));
     }
 
     private Stream<Track> tracks() {
@@ -209,7 +243,7 @@ final class TrackLog {
     }
 
     /** Encodes one page, and takes as many tracks from the iterator as fit into that page. */
-    private static byte[] page(Iterator<Track> tracks) {
+    private static byte[] page(Iterator<Track> tracks, boolean withJumps) {
         Map<String, Integer> names = new LinkedHashMap<>();
         ToIntFunction<String> index = name -> names.computeIfAbsent(name, absent -> names.size());
         List<StoredTrack> stored = new ArrayList<>();
@@ -232,7 +266,7 @@ final class TrackLog {
                     /* ahead= */ 0L,
                     visits,
                     track.topic,
-                    /* waiting= */ null,
+                    withJumps && track.waiting != null ? track.waiting.stored : null,
                     /* fixSources= */ 0L));
             bytes += track.bytes();
         }
@@ -267,7 +301,9 @@ final class TrackLog {
                 }
             }
             var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime());
-            detector.update(stored.getThing(), last, visits, stored.getTopic(), /* isShared= */ false);
+            StoredJump jump = stored.getWaiting();
+            Jump next = jump != null && Location.isValid(jump.getLon(), jump.getLat()) ? new Jump(jump) : null;
+            detector.update(stored.getThing(), last, visits, stored.getTopic(), /* isShared= */ false, next);
         }
     }
 

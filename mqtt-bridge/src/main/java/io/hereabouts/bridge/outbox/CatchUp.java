@@ -433,6 +433,7 @@ final class CatchUp {
         Predicate<String> isNew = client -> accepted.computeIfAbsent(
                 client, first -> outboxOf(client).progress.accept(routed));
         List<Detected> detected = detects ? fanOut.detect(handles, routed, reads.and(isNew)) : List.of();
+        outboxes.offerWaited(detected, now);
         Predicate<Subscription> included = each -> reads.test(each.client())
                 && interceptors.stream().allMatch(interceptor -> interceptor.admitsMissed(routed, each));
         for (Recipient recipient : fanOut.expand(handles, routed.message(), included, detected)) {

@@ -143,6 +143,7 @@ public final class DeliveryDispatcher {
         }
         List<Detected> events =
                 fanOut.detectLive(handles, routed, client -> acceptsInOrder(outboxes.of(client), routed));
+        outboxes.offerWaited(events, now);
         List<Recipient> recipients = fanOut.expand(handles, routed.message(), included, events);
         if (recipients.isEmpty() && handles.size() == delivery.getHandles().size()) {
             metrics.ignored("no_subscription");
@@ -168,9 +169,20 @@ public final class DeliveryDispatcher {
      * publication is not deduplicated.
      */
     public void dispatchTo(String client, List<Long> handles, Routed routed, long now) {
-        for (Recipient recipient : fanOut.expand(handles, routed, client)) {
-            outboxes.offer(recipient, routed.ref(), routed.message(), now);
+        List<Detected> events = fanOut.detect(handles, routed, client::equals);
+        outboxes.offerWaited(events, now);
+        for (Recipient recipient : fanOut.expand(handles, routed.message(), any -> true, events)) {
+            if (recipient.client().equals(client)) {
+                outboxes.offer(recipient, routed.ref(), routed.message(), now);
+            }
         }
+    }
+
+    /** Reports the events of the fixes that have waited in vain for a next fix. Must be called periodically. */
+    public void releaseWaitingFixes() {
+        long now = outboxes.now();
+        outboxes.offerWaited(fanOut.releaseDue(now), now);
+        outboxes.flush();
     }
 
     private static boolean acceptsCopy(Outbox outbox, Recipient recipient, Routed routed) {
@@ -255,12 +267,13 @@ public final class DeliveryDispatcher {
     /**
      * Returns the lowest offset of this edge's deliveries that a session needs although no stored cursor refers to it.
      * That concerns sessions that end with their connection, which have no cursor, and sessions that are moving here,
-     * whose cursors still refer to the old edge. Returns {@link Long#MAX_VALUE} if there is none.
+     * whose cursors still refer to the old edge, and fixes that wait. Returns {@link Long#MAX_VALUE} if there is none.
      */
     public long lowestNeeded() {
+        String topic = logs.of(position.edge()).topic();
         return Math.min(
-                catchUp.lowestNeeded(),
-                outboxes.lowestUnstoredOffsetIn(logs.of(position.edge()).topic()));
+                Math.min(catchUp.lowestNeeded(), outboxes.lowestUnstoredOffsetIn(topic)),
+                fanOut.events().lowestWaitingIn(topic));
     }
 
     /** Creates the outbox of a new session. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -450,6 +451,11 @@ public final class Outbox {
      */
     boolean detectsEvents() {
         return events.areDetectedFor(client);
+    }
+
+    /** Passes on the Kafka topic and the offset of each delivery whose fix waits, and which may become a copy. */
+    void forEachWaitingFix(BiConsumer<String, Long> each) {
+        events.forEachWaiting(client, each);
     }
 
     /**

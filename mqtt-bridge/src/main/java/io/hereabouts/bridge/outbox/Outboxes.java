@@ -8,6 +8,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.event.Detected;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -206,6 +207,27 @@ public final class Outboxes {
         // A copy that is read while catching up may lie before this edge's checkpoint, or in another edge's deliveries.
         // RESTORED makes the session lagging, so that it stores its own cursor.
         outbox.offer(new Copy(kept, recipient, outbox.isCatchingUp() ? Copy.RESTORED : round), message, now);
+    }
+
+    /** Queues the copies for those events whose fixes have waited. Call {@link #flush} afterwards. */
+    void offerWaited(List<Detected> detected, long now) {
+        if (detected.isEmpty()) {
+            return;
+        }
+        fanOut.expandWaited(detected, (waited, recipient) -> {
+            Outbox outbox = byClient.get(recipient.client());
+            if (outbox == null) {
+                return;
+            }
+            if (recipient.qos() == 0 && waited.ref().appendedAt() <= outbox.progress.resumedAt) {
+                // QoS 0 means at most once, and the copy may have been sent before the session was restored.
+                dropped(outbox.client, 0, DropReason.OFFLINE);
+                return;
+            }
+            RecordRef ref = recipient.form().reportsChange() ? waited.ref().withoutExpiry() : waited.ref();
+            // The record can lie before this edge's checkpoint, so the session must store its own cursor.
+            outbox.offer(new Copy(ref, recipient, Copy.RESTORED), waited.message(), now);
+        });
     }
 
     /** Moves the outboxes that follow the edge's deliveries back to the offset from which Kafka has lost the log. */

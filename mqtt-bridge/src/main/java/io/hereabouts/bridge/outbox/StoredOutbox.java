@@ -61,6 +61,7 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             front.needs().forEach(need);
             waiting.pages().forEach(page -> page.needs().forEach(need));
             back.needs().forEach(need);
+            outbox.forEachWaitingFix(need);
         }
         List<StoredPlaceholder> placeholders = new ArrayList<>(0);
         for (Placeholder placeholder : outbox.placeholders()) {

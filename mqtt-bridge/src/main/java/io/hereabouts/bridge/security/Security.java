@@ -269,7 +269,7 @@ public final class Security {
                 + (constraint.moving() == null ? "" : " with a moving stage")
                 + (constraint.geofence() == null ? "" : " with a geofence")
                 + (constraint.testsFixesOutside()
-                        ? " with events that have a content filter or a wide hysteresis"
+                        ? " with events that have a content filter, a max-speed or a wide hysteresis"
                         : "");
     }
 }

@@ -127,5 +127,6 @@ public final class Sessions {
     void tick() {
         coordinator.tick();
         deliveries.catchUp();
+        deliveries.releaseWaitingFixes();
     }
 }

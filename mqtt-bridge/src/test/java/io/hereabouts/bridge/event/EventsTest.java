@@ -16,6 +16,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StoredEvents;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Partitions;
@@ -57,6 +58,95 @@ class EventsTest {
     private Events events = events(Events.MAX_BYTES);
     private long appendedAt = Long.MAX_VALUE / 2;
     private long offset;
+
+    /** Most tests move their things in jumps. */
+    private boolean allowsJumps = true;
+
+    @Test
+    void shouldDiscardAStrayFixOfAParkedBusAndOfAPassingOne() {
+        allowsJumps = false;
+        fence("depot", 0, 100, "enter,exit");
+        assertThat(fix(0, 0)).containsExactly("enter depot");
+        assertThat(fix(5_000, 10)).isEmpty();
+        assertThat(fix(5_000, 10)).as("a duplicate confirms nothing").isEmpty();
+        assertThat(fix(0, 20)).isEmpty();
+
+        assertThat(fix("tram", at(5_000, 0), 0, 0)).isEmpty();
+        assertThat(fix("tram", at(0, 0), 0, 10)).isEmpty();
+        assertThat(fix("tram", at(5_100, 0), 0, 20)).isEmpty();
+        assertThat(release(0)).isEmpty();
+        assertThat(release(100)).isEmpty();
+    }
+
+    @Test
+    void shouldStartNoCrossingAtAStrayFix() {
+        allowsJumps = false;
+        fence("gate", 0, 35, "cross");
+        fix(-150, 0);
+
+        assertThat(fix("bus", at(-150, 9_000), 0, 10)).isEmpty();
+        assertThat(fix(150, 20)).containsExactly("cross gate");
+    }
+
+    @Test
+    void shouldReportAnAircraftOneFixLaterWithTheDeliveryOfTheFixThatHasWaited() {
+        allowsJumps = false;
+        fence("a", 2_500, 100, "enter,exit");
+        fix(0, 0);
+
+        assertThat(fix(2_500, 10)).isEmpty();
+        assertThat(fix(5_000, 20)).containsExactly("enter a at offset 1");
+        assertThat(fix(7_500, 30)).containsExactly("exit a at offset 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "10, 15", "100, 90"})
+    void shouldCountAJumpAfterItsWaitAlsoInARestoredSession(int interval, int wait) throws Exception {
+        allowsJumps = false;
+        fence("a", 0, 100, "exit");
+        fix(0, 0);
+        fix(50_000, interval);
+        restart(events.encode("c").orElseThrow());
+
+        assertThat(events.needOwnCursor("c")).isTrue();
+        assertThat(events.lowestWaitingIn("deliveries")).isEqualTo(1);
+        assertThat(release(0)).isEmpty();
+        assertThat(release(wait - 1)).isEmpty();
+        assertThat(release(wait)).containsExactly("exit a at offset 1");
+        assertThat(events.lowestWaitingIn("deliveries")).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void shouldCountAJumpWhoseWaitHadEndedBeforeTheNextFixOfABacklog() {
+        allowsJumps = false;
+        fence("a", 0, 100, "exit");
+        fix(0, 0);
+        fix(5_000, 10);
+
+        assertThat(fix(0, 25)).containsExactly("exit a at offset 1");
+    }
+
+    @Test
+    void shouldUseTheLowestSpeedThatASubscriptionSetsAndDropTheJumpOfAForgottenEntity() {
+        allowsJumps = false;
+        Subscription first = fence("a", 0, 100, "exit");
+        Subscription second = fence("b", 0, 100, "enter", "max-speed", "50");
+        fix(0, 0);
+
+        assertThat(fix(1_000, 60)).isEmpty();
+        assertThat(forget(ForgottenEntities.only("bus"))).containsExactly("exit a bus t");
+        assertThat(release(0)).isEmpty();
+        assertThat(release(100)).isEmpty();
+        fix(0, 100);
+        fix(1_000, 101);
+        Stream.of(first, second).forEach(each -> table.remove(each.key()));
+        assertThat(events.bytes()).isZero();
+        assertThat(events.lowestWaitingIn("deliveries")).isEqualTo(Long.MAX_VALUE);
+    }
+
+    private List<String> release(long second) {
+        return describe(events.releaseDue(millis(second), (client, delivery, work) -> work.run()));
+    }
 
     @Test
     void shouldNotEnterAgainByAnOlderFixAfterAnExit() {
@@ -403,6 +493,8 @@ class EventsTest {
             geofence=AROUND (5);detect=exit;dwell=5       | dwell: given, but
             geofence=AROUND (5);hysteresis=5              | hysteresis: given without detect
             geofence=AROUND (5);detect=exit;hysteresis=-1 | hysteresis: is '-1'
+            geofence=AROUND (5);detect=exit;max-speed=0   | max-speed: is '0'
+            geofence=AROUND (5);max-speed=off             | max-speed: given without detect
             geofence=AROUND (5);detect=exit;detect=enter  | detect: expected one
             """)
     void shouldRefuse(String properties, String reason) {
@@ -448,6 +540,9 @@ class EventsTest {
 
     private Subscription fence(String name, Circle circle, String detect, String... more) {
         List<String> properties = new ArrayList<>(List.of(more));
+        if (allowsJumps) {
+            Collections.addAll(properties, "max-speed", "off");
+        }
         Collections.addAll(properties, "geofence", GeofenceCodec.write(circle), "geofence-id", name, "detect", detect);
         Subscription subscription = new Subscription(
                 "c",
@@ -484,8 +579,15 @@ class EventsTest {
     }
 
     private List<String> detect(Fix fix) {
-        return events.detect("t", List.of(Region.EARTH.id().handle()), fix, true, (client, work) -> work.run()).stream()
-                .map(each -> each.event() + " " + each.subscription().name().orElseThrow())
+        var delivery = new WaitingDelivery("deliveries", 0, fix.offset(), 0L, 0, fix.thing(), ByteBuffer.allocate(0));
+        List<Long> handles = List.of(Region.EARTH.id().handle());
+        return describe(events.detect("t", handles, fix, () -> delivery, true, (client, work) -> work.run()));
+    }
+
+    private static List<String> describe(List<Detected> detected) {
+        return detected.stream()
+                .map(each -> each.event() + " " + each.subscription().name().orElseThrow()
+                        + (each.waited() == null ? "" : " at offset " + each.waited().getOffset()))
                 .toList();
     }
 

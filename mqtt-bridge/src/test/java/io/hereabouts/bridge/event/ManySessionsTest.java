@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -13,6 +14,7 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
+import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
@@ -258,7 +260,7 @@ class ManySessionsTest {
                 "",
                 circle,
                 null,
-                new Detection(detect, 60, 20));
+                new Detection(detect, 60, 20, StrayRule.OFF.maxSpeed()));
         var subscription = new Subscription(
                 client,
                 TopicFilter.parse("#"),
@@ -289,7 +291,7 @@ class ManySessionsTest {
     }
 
     private List<Detected> detect(Events edge, Fix fix, boolean isForAll, Predicate<String> isNew) {
-        return edge.detect("t", HANDLES, fix, isForAll, (client, detection) -> {
+        return edge.detect("t", HANDLES, fix, WaitingDelivery::new, isForAll, (client, detection) -> {
             concerned++;
             if (isNew.test(client)) {
                 detection.run();

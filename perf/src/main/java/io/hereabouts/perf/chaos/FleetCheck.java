@@ -2,6 +2,8 @@ package io.hereabouts.perf.chaos;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
@@ -19,6 +21,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.oracle.EventOracle;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -60,6 +63,7 @@ final class FleetCheck implements AutoCloseable {
     private final Map<String, EventOracle> oracles;
     private final Envelope streets;
     private final Random random;
+    private final Map<String, LastFix> lastFixes = new HashMap<>();
     private final Started clients = new Started();
     private final ScheduledExecutorService driver = Executors.newSingleThreadScheduledExecutor();
 
@@ -161,7 +165,13 @@ final class FleetCheck implements AutoCloseable {
         Location at = new Location(
                 random.nextDouble(streets.getMinX(), streets.getMaxX()),
                 random.nextDouble(streets.getMinY(), streets.getMaxY()));
-        time = time.plusSeconds(1);
+        // The oracles let no fix wait, so the vehicle gets the time that it needs for the way.
+        LastFix next;
+        do {
+            time = time.plusSeconds(1);
+            next = new LastFix(at.lon(), at.lat(), time.toEpochMilli());
+        } while (StrayRule.DEFAULT.isJump(lastFixes.getOrDefault(vehicle, LastFix.NONE), next));
+        lastFixes.put(vehicle, next);
         observer.accept(new Fix(vehicle, at, time));
         oracles.forEach((name, oracle) -> oracle.expect(vehicle, at, time.toEpochMilli())
                 .forEach(event -> add(expected, vehicle, event + " " + name, time.toString())));

@@ -135,6 +135,11 @@ public final class UserPropertyNames {
         return prefix + "hysteresis";
     }
 
+    /** Returns the name of the SUBSCRIBE property with the km/h above which a fix can be a stray fix. */
+    public String maxSpeed() {
+        return prefix + "max-speed";
+    }
+
     /**
      * Returns the name of the property with the client's own name for a subscription, in SUBSCRIBE and UNSUBSCRIBE. A
      * PUBLISH to the client has this property once for each matching subscription.

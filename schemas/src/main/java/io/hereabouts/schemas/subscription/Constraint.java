@@ -271,6 +271,7 @@ public sealed interface Constraint {
         if (detection != null) {
             properties.put(names.detect(), detection.words());
             properties.put(names.hysteresis(), Decimals.format(detection.hysteresis()));
+            detection.maxSpeedText().ifPresent(text -> properties.put(names.maxSpeed(), text));
             if (detection.events().contains(Event.DWELL)) {
                 properties.put(names.dwell(), Decimals.format(detection.dwell()));
             }
@@ -297,11 +298,14 @@ public sealed interface Constraint {
 
     /**
      * Returns whether the subscription's events reveal something about fixes (position reports) outside its area. A
-     * content filter reveals their content, and a hysteresis above the default reveals their distance.
+     * content filter reveals their content. A hysteresis above the default, or a chosen speed, reveals their distance.
      */
     default boolean testsFixesOutside() {
         Detection events = detection();
-        return events != null && (contentFilter() != null || events.hysteresis() > Detection.DEFAULT_HYSTERESIS);
+        return events != null
+                && (contentFilter() != null
+                        || events.hysteresis() > Detection.DEFAULT_HYSTERESIS
+                        || (events.maxSpeed() != Detection.UNSET && Double.isFinite(events.maxSpeed())));
     }
 
     /** Returns whether the constraint tests the location of a publication, by a geofence or a moving stage. */

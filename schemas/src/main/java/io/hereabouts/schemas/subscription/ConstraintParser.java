@@ -88,7 +88,8 @@ public final class ConstraintParser {
                 names.contentFilter(),
                 names.detect(),
                 names.dwell(),
-                names.hysteresis());
+                names.hysteresis(),
+                names.maxSpeed());
     }
 
     /**
@@ -153,7 +154,8 @@ public final class ConstraintParser {
             detection = Detection.parse(
                             property.apply(names.detect()),
                             property.apply(names.dwell()),
-                            property.apply(names.hysteresis()))
+                            property.apply(names.hysteresis()),
+                            property.apply(names.maxSpeed()))
                     .orElse(null);
         } catch (Detection.InvalidDetectionException e) {
             return Invalid.value("detect", names.prefix() + e.property, e.problem);

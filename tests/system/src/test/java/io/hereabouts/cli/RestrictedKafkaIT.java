@@ -55,7 +55,7 @@ class RestrictedKafkaIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String RULES =
-            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#'}}";
+            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#', max-speed: off}}";
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();

@@ -269,7 +269,7 @@ class AggregatesIT {
     void shouldAgreeWithPostgisOnTheBusesInEachDistrictOfAustin() throws Exception {
         Path austin = PublishedData.require("tracks/austin").resolve("tracks/austin");
         start("""
-                collections: {districts: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}}
+                collections: {districts: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0, max-speed: off}}
                 aggregates: {buses: {collection: districts, every: 1}}
                 """, Austin.districts(austin.resolve("council-districts.geojson.gz")));
         database.sql("CREATE TABLE bus (id text PRIMARY KEY, at geometry)");

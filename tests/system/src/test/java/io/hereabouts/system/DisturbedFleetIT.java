@@ -45,7 +45,7 @@ class DisturbedFleetIT {
     /** With a hysteresis, a fix at a border depends on the fixes before it, which may not have arrived yet. */
     private static final String RULES = """
             collections:
-              exact: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0}
+              exact: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0, max-speed: off}
               tolerant: {geofences: {stages: [{categories: [district]}]}}
             history: {buses: {topic: 'buses/#'}}
             """;

@@ -32,6 +32,7 @@ import io.hereabouts.testkit.stack.SharedStack;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +94,37 @@ class EventsIT {
         Mqtt5Publish exit = next(office, "exit 2");
         assertThat(MqttPackets.payload(exit)).isEqualTo("{\"lon\": 120}");
         assertThat(propertyValues(exit, "location")).containsExactly("POINT (120 0)");
+    }
+
+    @Test
+    void shouldDiscardAStrayFixAndKeepAWaitingFixWhileTheSessionMoves() throws Exception {
+        stack.endSessionAfterTest(stack.east.port(), stack.name("office"));
+        MqttTestClient first = stack.add(MqttTestClient.create(stack.east.port(), stack.name("office")))
+                .startSession(HOUR);
+        first.subscribe(topic, QOS_1, "geofence", "CIRCLE (1 0, 100)", "geofence-id", "1", "detect", "exit");
+        first.subscribe(stack.name("end"), QOS_1);
+        MqttTestClient bus = stack.client(stack.east.port(), "bus");
+
+        // The stray fix would wait for 90 s, and the last fix waits for 6 s.
+        Instant start = Instant.now().minusSeconds(200);
+        int[][] fixes = {{0, 1}, {60, 2}, {120, 1}, {124, 3}};
+        for (int[] fix : fixes) {
+            String time = start.plusSeconds(fix[0]).toString();
+            String location = "POINT (" + fix[1] + " 0)";
+            bus.publish(topic, QOS_1, location, "entity", entity, "location", location, "event-time", time);
+        }
+        bus.publish(stack.name("end"), QOS_1, "end", "entity", entity);
+        assertThat(MqttPackets.payload(next(first))).isEqualTo("end");
+        // The SUBACK of this subscription shows that the edge has processed the PUBACK.
+        first.subscribe(stack.name("other"), QOS_1);
+        first.disconnect();
+
+        MqttTestClient second = stack.add(MqttTestClient.create(stack.west.port(), stack.name("office")));
+        assertThat(second.resumeSession(HOUR)).isTrue();
+        await().atMost(TIMEOUT).until(() -> second.payloads().contains("POINT (3 0)"));
+        assertThat(second.received())
+                .flatMap(each -> propertyValues(each, "detect"))
+                .containsExactly("exit 1");
     }
 
     @Test
@@ -399,7 +431,9 @@ class EventsIT {
                 "geofence-id",
                 String.valueOf(lon),
                 "detect",
-                "enter,exit");
+                "enter,exit",
+                "max-speed",
+                "off");
     }
 
     private void drive(MqttTestClient bus, int... longitudes) {

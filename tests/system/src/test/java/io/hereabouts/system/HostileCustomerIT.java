@@ -45,7 +45,8 @@ class HostileCustomerIT {
 
     private static final String RULES = """
             collections:
-              near: {geofences: {moving: 'fleet/*'}, distance: 50, topic: 'workers/#', detect: 'enter,exit,cross'}
+              near: {geofences: {moving: 'fleet/*'}, distance: 50, topic: 'workers/#', detect: 'enter,exit,cross',
+                     max-speed: off}
             silence:
               all: {after: 3600}
             alarms:

@@ -66,7 +66,7 @@ class LimitedLoginIT {
               fleet: {topic: 'fleet/#', keep: 1d}
             collections:
               depots: {geofences: {stages: [{categories: [depot]}]}}
-              convoy: {geofences: {moving: 'van/*'}, distance: 100}
+              convoy: {geofences: {moving: 'van/*'}, distance: 100, max-speed: off}
             alarms:
               fast: {topic: 'fleet/#', raise: payload.speed > 50}
               too-close: {topic: 'fleet/#', collection: convoy, raise: payload.speed > 20}

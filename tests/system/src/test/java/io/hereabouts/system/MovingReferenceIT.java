@@ -148,7 +148,7 @@ class MovingReferenceIT {
         MqttTestClient member = client("dispatcher").connect();
         member.subscribe("$share/g/one", AT_LEAST_ONCE, "geofence", around);
         MqttTestClient events = client("dispatcher").connect();
-        events.subscribe("one", AT_LEAST_ONCE, "geofence", around, "detect", "enter,exit");
+        events.subscribe("one", AT_LEAST_ONCE, "geofence", around, "detect", "enter,exit", "max-speed", "off");
         MqttTestClient statuses = client("dispatcher").connect();
         statuses.subscribe("none", AT_LEAST_ONCE, "geofence", around);
         statuses.subscribe("$hereabouts/neighborhoods/#", AT_LEAST_ONCE);

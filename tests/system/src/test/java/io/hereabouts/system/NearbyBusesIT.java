@@ -51,7 +51,7 @@ class NearbyBusesIT {
     private static final double AROUND_METRES = 500;
     private static final Duration MAX_AGE = Duration.ofHours(1);
     private static final String RULES =
-            "collections: {near: {geofences: {moving: 'bus/*'}, distance: 100, topic: 'buses/#'}}";
+            "collections: {near: {geofences: {moving: 'bus/*'}, distance: 100, topic: 'buses/#', max-speed: off}}";
 
     private record BusFix(String bus, double lat, double lon) {
 

@@ -196,9 +196,9 @@ final class Town {
                silence:
                  item-quiet: {topic: 'feed/#', after: ITEM_AGE}
                collections:
-                 cars: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/car/#'}
-                 bikes: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/bike/#'}
-                 districts: {geofences: {stages: [{categories: [district]}]}, topic: 'town/#'}
+                 cars: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/car/#', max-speed: off}
+                 bikes: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/bike/#', max-speed: off}
+                 districts: {geofences: {stages: [{categories: [district]}]}, topic: 'town/#', max-speed: off}
                  depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, topic: 'town/van/#'}
                aggregates:
                  garage-load: {GARAGES, TIMES, LOAD}

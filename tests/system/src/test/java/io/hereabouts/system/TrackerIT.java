@@ -74,7 +74,7 @@ class TrackerIT {
               zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'walk/#', %1$s}
               depots: {geofences: {stages: [{categories: [depot]}]}, topic: 'fleet/#', distance: 50,
                        detect: 'enter,exit,dwell', dwell: 2}
-              yards: {geofences: {stages: [{categories: [yard]}]}, topic: 'trips/#'}
+              yards: {geofences: {stages: [{categories: [yard]}]}, topic: 'trips/#', max-speed: off}
             history:
               trips: {topic: 'trips/#'}
             silence:
@@ -255,7 +255,7 @@ class TrackerIT {
         acks.forEach(CompletableFuture::join);
         String ended = Timestamps.format(time + 600_000);
         gateway.publish(
-                "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", "geo:50,10", "event-time", ended);
+                "walk/gps", AT_LEAST_ONCE, "{}", "entity", walker, "location", "geo:52.6,13.4", "event-time", ended);
         gateway.publish("end", AT_LEAST_ONCE, "end", "entity", walker);
     }
 
@@ -280,7 +280,7 @@ class TrackerIT {
             assertThat(van.at("/properties/alarms/0/rule").asText()).isEqualTo("low-fuel");
         });
 
-        gateway.publish("fleet/7", AT_LEAST_ONCE, "{}", "entity", "van/7", "location", "geo:48.2,11.5");
+        gateway.publish("fleet/7", AT_LEAST_ONCE, "{}", "entity", "van/7", "location", "geo:48.102,11.5");
 
         vanEvents.awaitAtLeast(5);
         assertThat(vanEvents.byEntity(event -> event.path("event").asText()).get("van/7"))

@@ -1,6 +1,7 @@
 package io.hereabouts.tracker.alarm;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Maps;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
@@ -35,7 +36,7 @@ public final class EntityAlarms {
     private final long now;
     private final List<TrackerEvent> events;
     private final StateBudget budget;
-    private final Map<String, AlarmTrack> tracks = new LinkedHashMap<>();
+    private final Map<String, AlarmTrack> tracks;
     private boolean changed;
 
     /**
@@ -56,11 +57,29 @@ public final class EntityAlarms {
         this.now = now;
         this.events = events;
         this.budget = budget;
+        this.tracks = new LinkedHashMap<>();
         stored.forEach(track -> tracks.put(track.getRule(), track));
         reconcile(where.isFixed() ? TrackerEvent.CHANGED : TrackerEvent.REMOVED);
         if (where.rules().areStored()) {
             changed |= tracks.keySet().retainAll(byName.keySet());
         }
+    }
+
+    private EntityAlarms(EntityAlarms all, Predicate<AlarmRule> isSelected) {
+        this.byName = Maps.filterValues(all.byName, alarm -> isSelected.test(alarm.rule()));
+        this.where = all.where;
+        this.now = all.now;
+        this.events = all.events;
+        this.budget = all.budget;
+        this.tracks = all.tracks;
+    }
+
+    /**
+     * Returns a view for testing a message only against the rules that depend on a place, or only against the others.
+     * The changes go to this working copy, but {@link #hasChanged} does not report them.
+     */
+    public EntityAlarms selectByPlace(boolean readsPlace) {
+        return new EntityAlarms(this, rule -> rule.readsPlace() == readsPlace);
     }
 
     /** Clears the alarms whose visits have just ended without a message, for the given reason. */

@@ -61,6 +61,7 @@ public final class EntityTrack {
     private final EntityAlarms alarms;
     private final LateTimeline late;
     private final LiveTimeline live;
+    private final ReplayedTimeline replayed;
     private final Contributions contributions;
     private boolean areContributionsCurrent;
     private long lastHeard;
@@ -99,7 +100,8 @@ public final class EntityTrack {
                 events,
                 budget);
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
-        this.live = new LiveTimeline(values, silence, alarms, late);
+        this.live = new LiveTimeline(values, silence, alarms, late, stored == null ? null : stored.getWaitingFix());
+        this.replayed = new ReplayedTimeline(values, alarms, stored == null ? null : stored.getWaitingReplayedFix());
         this.contributions = new Contributions(
                 entity,
                 stored == null ? List.of() : stored.getContributions(),
@@ -117,11 +119,11 @@ public final class EntityTrack {
                 ? new Trip(rules, visits, null, null, List.of())
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
         LateFixes gaps = new LateFixes(rules, visits, trip, stored == null ? List.of() : stored.getTripGaps());
-        ReplayedTrips replayed = new ReplayedTrips(
+        ReplayedTrips trips = new ReplayedTrips(
                 rules,
                 GeofenceVisits.replayed(entity, owner, events, budget),
                 stored == null ? List.of() : stored.getReplayedTrips());
-        return new Whereabouts(entity, rules, resolved.world(), trip, gaps, replayed);
+        return new Whereabouts(entity, rules, resolved.world(), trip, gaps, trips);
     }
 
     /** Returns the topic name of the last live fix. For a record of version 2.0.0, it is found by the fix's time. */
@@ -146,6 +148,7 @@ public final class EntityTrack {
     public Outcome apply(Report report, Uptime uptime) {
         changed = true;
         live.fireTimersBefore(report, uptime);
+        replayed.waiting().fire(uptime.provenAt(report.appendedAt()));
         MessageContent message =
                 new MessageContent(report, where::properties, report.isLive() ? values::live : values::replayed);
         if (report.isWill()) {
@@ -165,7 +168,7 @@ public final class EntityTrack {
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
         }
-        Outcome outcome = report.isLive() ? live.apply(message) : new ReplayedTimeline(values, alarms).apply(message);
+        Outcome outcome = report.isLive() ? live.apply(message) : replayed.apply(message);
         if (isFirst) {
             silence.reconcile(where.live().fix());
         }
@@ -206,6 +209,7 @@ public final class EntityTrack {
                     .map(StatePayload::getTopic)
                     .toList();
             if (!remaining.contains(item.topic())) {
+                live.waiting().endTopic(item.topic());
                 where.live().endTopic(item.topic(), remaining);
                 alarms.reconcile(TrackerEvent.REMOVED);
             }
@@ -225,6 +229,7 @@ public final class EntityTrack {
      */
     public void fireTimers(Uptime uptime) {
         live.fireTimers(uptime);
+        replayed.waiting().fire(uptime);
     }
 
     /**
@@ -236,7 +241,7 @@ public final class EntityTrack {
     public void testState(Uptime processed) {
         live.testState(processed.until() == 0 ? 0 : Math.max(processed.until(), lastHeard));
         if (showsReplay()) {
-            new ReplayedTimeline(values, alarms).testState();
+            replayed.testState();
         }
     }
 
@@ -245,7 +250,8 @@ public final class EntityTrack {
      * {@link Uptime#NEVER} if no timer is running.
      */
     public long nextDue(Uptime uptime) {
-        return Math.min(live.nextDue(uptime), contributions.nextDue(uptime));
+        return Math.min(
+                Math.min(live.nextDue(uptime), replayed.waiting().nextDue(uptime)), contributions.nextDue(uptime));
     }
 
     /** Computes what the entity contributes to aggregates. Call it after all other changes to this working copy. */
@@ -337,6 +343,8 @@ public final class EntityTrack {
     public boolean hasChanged() {
         return changed
                 || where.live().hasChanged()
+                || live.waiting().hasChanged()
+                || replayed.waiting().hasChanged()
                 || late.hasChanged()
                 || where.replayed().hasChanged()
                 || silence.hasChanged()
@@ -374,8 +382,8 @@ public final class EntityTrack {
                 values.replayed().payloads(),
                 late.toRecords(),
                 hasOwnPosition,
-                /* waitingFix= */ null,
-                /* waitingReplayedFix= */ null,
+                live.waiting().toRecord(),
+                replayed.waiting().toRecord(),
                 /* fixSources= */ -1L);
     }
 

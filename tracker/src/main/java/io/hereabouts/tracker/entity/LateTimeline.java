@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.entity;
 
+import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.LateMessage;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.state.Values;
@@ -11,6 +12,7 @@ import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.LateBuffer;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StoredMessages;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.List;
@@ -48,8 +50,8 @@ final class LateTimeline {
     }
 
     /** Keeps the gaps in which a live message lies. Call it after the fix is applied, and before the alarms are. */
-    Reservation reserveGaps(Report report, boolean isLatestFix) {
-        StateFix fix = isLatestFix ? null : Whereabouts.fixOf(report);
+    Reservation reserveGaps(Report report, boolean hasLateFix) {
+        StateFix fix = hasLateFix ? Whereabouts.fixOf(report) : null;
         return new Reservation(
                 fix,
                 fix != null && fixes.reserveGap(fix.getTime(), report.appendedAt()),
@@ -75,7 +77,10 @@ final class LateTimeline {
     /** Tests the waiting messages in their gaps, oldest first. */
     private void applyBuffer() {
         changed = true;
-        buffer.drain(report -> {
+        buffer.drain(late -> {
+            Fix fix = late.fix();
+            boolean isStray = fix != null && fixes.isStray(fix, late.topic(), buffer.fixes());
+            Report report = isStray ? StoredMessages.withoutFix(late) : late;
             MessageContent message = new MessageContent(report, where::properties, () -> Values.NONE);
             int firstEvent = events.size();
             if (report.fix() != null) {

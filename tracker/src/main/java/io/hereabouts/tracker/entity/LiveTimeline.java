@@ -2,10 +2,12 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.schemas.avro.WaitingMessage;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LiveAlarms;
 import io.hereabouts.tracker.alarm.StateAlarms;
+import io.hereabouts.tracker.entity.WaitingFix.Admission;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
 import io.hereabouts.tracker.geofence.LateFixes;
@@ -18,12 +20,13 @@ import io.hereabouts.tracker.silence.SilenceTimers;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What live messages and timers do to one entity. An instance is a working copy that belongs to an {@link EntityTrack}.
  * Not thread-safe.
  */
-final class LiveTimeline {
+final class LiveTimeline implements WaitingFix.Timeline {
 
     private final EntityValues values;
     private final SilenceTimers silence;
@@ -33,8 +36,14 @@ final class LiveTimeline {
     private final Trip trip;
     private final LiveAlarms liveAlarms;
     private final StateAlarms stateAlarms;
+    private final WaitingFix waiting;
 
-    LiveTimeline(EntityValues values, SilenceTimers silence, EntityAlarms alarms, LateTimeline late) {
+    LiveTimeline(
+            EntityValues values,
+            SilenceTimers silence,
+            EntityAlarms alarms,
+            LateTimeline late,
+            @Nullable WaitingMessage waitingFix) {
         this.values = values;
         this.silence = silence;
         this.alarms = alarms;
@@ -43,6 +52,7 @@ final class LiveTimeline {
         this.trip = alarms.where().live();
         this.liveAlarms = new LiveAlarms(alarms);
         this.stateAlarms = new StateAlarms(alarms, values::live);
+        this.waiting = new WaitingFix(waitingFix, alarms, /* isLive= */ true, this);
     }
 
     /**
@@ -52,30 +62,63 @@ final class LiveTimeline {
      */
     Outcome apply(MessageContent message) {
         Report report = message.report();
-        Fix fix = report.fix();
 
-        // 1. Any message is a sign of life, whatever its event time. A parked device may repeat its last reading.
+        // 1. The location decides about a fix that waits. It waits itself if it could be a stray fix.
+        Admission admission = waiting.admit(report);
+        Fix fix = admission == Admission.COUNTS ? report.fix() : null;
+
+        // 2. Any message is a sign of life, whatever its event time. A parked device may repeat its last reading.
         silence.onLivePublication(report.topic(), report.appendedAt(), trip.fixAfter(fix));
-        if (isDuplicate(report)) {
+        if (isDuplicate(report, fix)) {
             return Outcome.DUPLICATE;
         }
 
-        // 2. The payload changes the values.
+        // 3. The payload changes the values.
         values.store(report);
 
-        // 3. The location begins and ends visits to geofences.
+        // 4. The location begins and ends visits to geofences.
         boolean isLatestFix = fix != null && move(fix, message);
 
-        // 4. A message that is late for the visits or for an alarm waits for the rest of its device's buffer.
-        LateTimeline.Reservation reservation = late.reserveGaps(report, isLatestFix);
+        // 5. A message that is late for the visits or for an alarm waits for the rest of its device's buffer.
+        LateTimeline.Reservation reservation = late.reserveGaps(report, /* hasLateFix= */ fix != null && !isLatestFix);
 
-        // 5. The alarms come after the location, because an alarm can depend on a visit.
+        // 6. The alarms come after the location, because an alarm can depend on a visit.
         if (report.isForAlarms()) {
-            liveAlarms.apply(message, isLatestFix);
+            (admission == Admission.WAITS ? new LiveAlarms(alarms.selectByPlace(false)) : liveAlarms)
+                    .apply(message, isLatestFix);
         }
         stateAlarms.afterMessage(report);
         late.hold(report, reservation);
         return fix == null || isLatestFix ? Outcome.APPLIED : Outcome.LATE;
+    }
+
+    @Override
+    public WaitingFix.Origin originAt(long time) {
+        return new WaitingFix.Origin(trip.fix(), trip.tracks());
+    }
+
+    @Override
+    public void conclude(Report report) {
+        MessageContent message = new MessageContent(report, alarms.where()::properties, values::live);
+        Fix fix = report.fix();
+        Runnable rollback = trip.savepoint();
+        boolean isLatestFix;
+        try {
+            isLatestFix = fix != null && move(fix, message);
+        } catch (TooComplexException e) {
+            rollback.run();
+            throw e;
+        }
+        if (report.isForAlarms()) {
+            new LiveAlarms(alarms.selectByPlace(true)).apply(message, isLatestFix);
+        }
+        if (isLatestFix) {
+            stateAlarms.afterMessage(report);
+        }
+    }
+
+    WaitingFix waiting() {
+        return waiting;
     }
 
     /** Applies a will. It is no sign of life, and its location is ignored, which dates from the client's CONNECT. */
@@ -93,9 +136,8 @@ final class LiveTimeline {
     }
 
     /** Returns whether a live publication is the same {@link Reading} as the last one on its topic name. */
-    private boolean isDuplicate(Report report) {
+    private boolean isDuplicate(Report report, @Nullable Fix fix) {
         Reading reading = report.reading();
-        Fix fix = report.fix();
         if (!reading.hasDeviceTime()) {
             return false;
         }
@@ -127,6 +169,7 @@ final class LiveTimeline {
         Uptime before = uptime.before(report.appendedAt());
         // Whether an alarm is raised must not depend on whether a heartbeat came between its time and this publication.
         Uptime proven = uptime.provenAt(report.appendedAt());
+        waiting.fire(proven);
         if (late.nextDue(proven) <= proven.until()) {
             late.endUpload(proven);
         }
@@ -153,6 +196,7 @@ final class LiveTimeline {
 
     /** Fires the timers that have elapsed by the end of the uptime. */
     void fireTimers(Uptime uptime) {
+        waiting.fire(uptime);
         late.endUpload(uptime);
         trip.fireDwellTimers(uptime);
         liveAlarms.fireTimers(uptime, Uptime.NEVER);
@@ -184,6 +228,6 @@ final class LiveTimeline {
     long nextDue(Uptime uptime) {
         long ofVisits = Math.min(Math.min(trip.nextDue(uptime), trip.nextStale(uptime)), late.nextDue(uptime));
         long ofAlarms = Math.min(liveAlarms.nextDue(uptime), stateAlarms.nextDue());
-        return Math.min(Math.min(ofVisits, ofAlarms), silence.nextDue(uptime));
+        return Math.min(Math.min(ofVisits, ofAlarms), Math.min(silence.nextDue(uptime), waiting.nextDue(uptime)));
     }
 }

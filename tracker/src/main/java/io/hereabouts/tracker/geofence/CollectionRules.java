@@ -1,9 +1,12 @@
 package io.hereabouts.tracker.geofence;
 
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.StrayRule;
+import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.MessageContent;
@@ -38,6 +41,33 @@ public record CollectionRules(
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the rule for a fix on a topic name. An entity has one position, so one rule serves all collections that
+     * test the fix. If none does, the fix can cause no event, and need not wait.
+     *
+     * @param tracks the entity's tracks, whose visits a fix on any topic name can end
+     */
+    public StrayRule strayRule(String topic, List<CollectionTrack> tracks) {
+        boolean isTested = false;
+        double maxSpeed = Detection.UNSET;
+        for (CollectionRule rule : document.collections()) {
+            if (rule.topic().matches(topic) || hasTrack(tracks, rule.name())) {
+                isTested = true;
+                maxSpeed = StrayRule.combine(maxSpeed, rule.detection().maxSpeed());
+            }
+        }
+        return isTested ? StrayRule.of(maxSpeed) : StrayRule.OFF;
+    }
+
+    private static boolean hasTrack(List<CollectionTrack> tracks, String collection) {
+        for (CollectionTrack track : tracks) {
+            if (track.getCollection().equals(collection)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the number of geofences in a collection; 0 if it has not been resolved. */
@@ -91,7 +121,7 @@ public record CollectionRules(
         }
     }
 
-    /** Returns whether an event has the location of a fix. A fix can also release the events of an earlier fix. */
+    /** Returns whether an event has the location of a fix. A late fix can also settle an earlier gap. */
     private static boolean isAt(TrackerEvent event, @Nullable Fix fix) {
         StateFix at = event.fix();
         return fix != null && at != null && fix.location().equals(new Location(at.getLon(), at.getLat()));

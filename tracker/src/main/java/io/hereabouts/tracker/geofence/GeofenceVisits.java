@@ -129,7 +129,7 @@ public final class GeofenceVisits {
         return new StateFix(next.lon(), next.lat(), (float) fix.accuracy(), next.time());
     }
 
-    static LastFix lastFix(@Nullable StateFix fix) {
+    public static LastFix lastFix(@Nullable StateFix fix) {
         return fix == null ? LastFix.NONE : new LastFix(fix.getLon(), fix.getLat(), fix.getTime());
     }
 
@@ -184,7 +184,7 @@ public final class GeofenceVisits {
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
-        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after, null);
+        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after);
     }
 
     /**
@@ -233,8 +233,7 @@ public final class GeofenceVisits {
                 topic,
                 isReplayed ? NO_TIMER : now,
                 detects(collection, Event.EXIT),
-                track == null ? List.of() : track.getVisits(),
-                null);
+                track == null ? List.of() : track.getVisits());
     }
 
     /** Applies the entity's latest fix, which does not match the collection's topic filter, and emits its events. */
@@ -438,11 +437,6 @@ public final class GeofenceVisits {
                 track.getTopic(),
                 track.getTimerStart(),
                 track.getDetectsExit(),
-                visits,
-                track.getUnconfirmed());
-    }
-
-    static CollectionTrack withUnconfirmed(CollectionTrack track, @Nullable StateFix fix) {
-        return CollectionTrack.newBuilder(track).setUnconfirmed(fix).build();
+                visits);
     }
 }

@@ -2,6 +2,8 @@ package io.hereabouts.tracker.geofence;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
@@ -12,11 +14,13 @@ import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +80,34 @@ public final class LateFixes {
             gaps.set(gaps.indexOf(gap), with(gap, Gaps.unsettled(gap.getBounds(), appendedAt), gap.getTracks()));
         }
         return gap != null;
+    }
+
+    /**
+     * Returns whether a late fix is a stray fix between the fix that begins its gap and the next known fix.
+     *
+     * @param buffered the other late fixes, oldest first
+     */
+    public boolean isStray(Fix fix, String topic, Stream<StateFix> buffered) {
+        LastFix late = LastFix.NONE.advance(fix);
+        TripGap gap = GAPS.at(gaps, late.time(), any -> true);
+        if (gap == null) {
+            return false;
+        }
+        LastFix before = gap.getTracks().stream()
+                .map(track -> GeofenceVisits.lastFix(track.getFix()))
+                .max(Comparator.comparingLong(LastFix::time))
+                .orElse(LastFix.NONE);
+        StrayRule rule = rules.strayRule(topic, gap.getTracks());
+        LastFix end = GeofenceVisits.lastFix(gap.getEnd());
+        return rule.isJump(before, late)
+                && rule.isStray(
+                        before,
+                        late,
+                        buffered.map(GeofenceVisits::lastFix)
+                                .filter(next -> next.time() >= late.time() && !StrayRule.repeats(late, next))
+                                .findFirst()
+                                .filter(next -> next.time() < end.time())
+                                .orElse(end));
     }
 
     /** Applies a late fix to its gap, and emits its events. The fixes of a buffer must be passed oldest first. */

@@ -3,6 +3,7 @@ package io.hereabouts.tracker.geofence;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.PackedFenceIndex;
 import io.hereabouts.model.geometry.NearBoxes;
@@ -72,6 +73,7 @@ public final class MovingGeofences {
     private final CollectionRule rule;
     private final EntityPattern pattern;
     private final double metres;
+    private final StrayRule strays;
     private final MovingEntities entities;
     private final Map<String, Trail> trails = new ConcurrentHashMap<>();
     private final AtomicLong moves = new AtomicLong();
@@ -85,6 +87,7 @@ public final class MovingGeofences {
         this.rule = rule;
         this.pattern = pattern;
         this.metres = ((Distance.Fixed) rule.distance()).meters();
+        this.strays = StrayRule.of(rule.detection().maxSpeed());
         this.entities = entities;
     }
 
@@ -116,12 +119,18 @@ public final class MovingGeofences {
         return new Circle(position.location(), metres);
     }
 
-    /** Moves or adds the geofence of an entity, unless its fix is late. Returns whether there is one more position. */
+    /**
+     * Moves or adds the geofence of an entity, unless its fix is late. A jump follows the {@link StrayRule}. Returns
+     * whether there is one more position.
+     */
     boolean move(Fix fix, String sender, long appendedAt) {
         Trail trail = trails.get(fix.thing());
         if (trail != null && ClockSetBack.isBetween(trail.last().since(), appendedAt)) {
             remove(trail);
             trail = null;
+        }
+        if (trail != null && !decideWaiting(trail, fix, appendedAt)) {
+            return false;
         }
         Position before = trail == null ? null : trail.last();
         LastFix last = before == null ? LastFix.NONE : before.toFix();
@@ -139,9 +148,34 @@ public final class MovingGeofences {
             previous = null;
         }
         Position position = new Position(next.lon(), next.lat(), next.time(), appendedAt, previous);
-        boolean isAdded = trail == null ? add(new Trail(fix.thing(), sender.intern(), position)) : trail.add(position);
+        boolean isAdded = true;
+        if (trail == null) {
+            isAdded = add(new Trail(fix.thing(), sender.intern(), position));
+        } else if (strays.isJump(last, next)) {
+            trail.setWaiting(position.withSince(appendedAt + StrayRule.waitMillis(last, next)));
+        } else {
+            isAdded = trail.add(position);
+        }
         moves.incrementAndGet();
         return isAdded;
+    }
+
+    /** Lets a fix decide about the waiting position of its trail. Returns false if that position keeps waiting. */
+    private static boolean decideWaiting(Trail trail, Fix fix, long appendedAt) {
+        Position waiting = trail.waiting();
+        if (waiting == null) {
+            return true;
+        }
+        LastFix before = trail.last().toFix();
+        StrayRule.Verdict verdict = appendedAt >= waiting.since()
+                ? StrayRule.Verdict.CONFIRMS
+                : StrayRule.judge(before, waiting.toFix(), before.advance(fix));
+        if (verdict == StrayRule.Verdict.CONFIRMS) {
+            trail.confirmWaiting(appendedAt);
+        } else if (verdict == StrayRule.Verdict.REFUTES) {
+            trail.setWaiting(null);
+        }
+        return trail.waiting() == null;
     }
 
     private boolean add(Trail trail) {
@@ -163,6 +197,7 @@ public final class MovingGeofences {
     void forget(String entity, long appendedAt) {
         Trail trail = trails.get(entity);
         if (trail != null && !trail.last().isForgotten()) {
+            trail.setWaiting(null);
             var _ = trail.add(Position.forgotten(appendedAt));
             entities.onForgotten(appendedAt);
         }
@@ -171,7 +206,7 @@ public final class MovingGeofences {
     /** Ends the geofence of an entity that a tracker has deleted, unless the entity has returned since. */
     void forgetUnlessMoved(String entity, long deletedAt, long appendedAt) {
         Trail trail = trails.get(entity);
-        if (trail != null && trail.last().since() <= deletedAt) {
+        if (trail != null && trail.newest().since() <= deletedAt) {
             forget(entity, appendedAt);
         }
     }
@@ -184,7 +219,7 @@ public final class MovingGeofences {
     /** Removes what matters only before the horizon, and returns the number of remaining positions. */
     long trim(long horizon, Uptime uptime) {
         trails.values().stream()
-                .filter(trail -> entities.staleAt(trail.last(), uptime) < horizon)
+                .filter(trail -> entities.staleAt(trail.newest(), uptime) < horizon)
                 .forEach(this::remove);
         synchronized (this) {
             indexes = indexes.stream().filter(index -> index.until >= horizon).toList();

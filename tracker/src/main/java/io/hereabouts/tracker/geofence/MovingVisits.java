@@ -251,7 +251,7 @@ final class MovingVisits {
 
     private long endOf(String geofence, Uptime uptime) {
         Trail trail = geofences.trailOf(geofence);
-        return geofences.includes(geofence) ? entities.staleAt(trail == null ? null : trail.last(), uptime) : 0;
+        return geofences.includes(geofence) ? entities.staleAt(trail == null ? null : trail.newest(), uptime) : 0;
     }
 
     /**

@@ -70,6 +70,10 @@ final class Trail {
                     : shifted(Math.min(1, (time - earlier) / (double) (time - previous.time())), toFix(), previous);
         }
 
+        Position withSince(long other) {
+            return new Position(lon, lat, time, other, previous);
+        }
+
         LastFix toFix() {
             return new LastFix(lon, lat, time);
         }
@@ -78,6 +82,9 @@ final class Trail {
     private final String entity;
     private final String owner;
     private final List<Position> positions = new ArrayList<>(2);
+
+    /** A later position that could be a stray fix. It counts from the end of its wait, which is its {@code since}. */
+    private @Nullable Position waiting;
 
     /** @param owner the sender of the first position, against whose shares the geofence counts */
     Trail(String entity, String owner, Position first) {
@@ -106,29 +113,57 @@ final class Trail {
             return positions.add(position);
         }
         // The new position counts from the earlier time, so that no later lookup goes back to the position before.
-        positions.set(
-                positions.size() - 1,
-                new Position(position.lon, position.lat, position.time, since, position.previous));
+        positions.set(positions.size() - 1, position.withSince(since));
         return false;
+    }
+
+    synchronized @Nullable Position waiting() {
+        return waiting;
+    }
+
+    /** Replaces the waiting position; null discards it. */
+    synchronized void setWaiting(@Nullable Position position) {
+        waiting = position;
+    }
+
+    /** Appends the waiting position, so that it counts from the given time at the latest. */
+    synchronized void confirmWaiting(long time) {
+        if (waiting != null) {
+            var _ = add(waiting.withSince(Math.min(waiting.since, time)));
+            waiting = null;
+        }
     }
 
     synchronized int size() {
         return positions.size();
     }
 
+    /** Returns the last position that does not wait. */
     synchronized Position last() {
         return positions.getLast();
     }
 
+    /** Returns the last position, even if it waits. */
+    synchronized Position newest() {
+        return waiting == null ? last() : waiting;
+    }
+
     /** Returns the position at a time, however old it was then; null if the trail begins later. */
     synchronized @Nullable Position at(long time) {
+        if (waiting != null && waiting.since <= time) {
+            return waiting;
+        }
         int count = countUntil(time);
         return count == 0 ? null : positions.get(count - 1);
     }
 
     /** Returns the positions that {@link #at} returns from one time until another. */
     synchronized List<Position> during(long from, long until) {
-        return List.copyOf(positions.subList(Math.max(0, countUntil(from) - 1), countUntil(until)));
+        List<Position> found = new ArrayList<>(positions.subList(Math.max(0, countUntil(from) - 1), countUntil(until)));
+        if (waiting != null && waiting.since <= until) {
+            found.add(waiting);
+        }
+        return found;
     }
 
     /** Removes the positions that were already replaced at a time, and returns the number of remaining positions. */

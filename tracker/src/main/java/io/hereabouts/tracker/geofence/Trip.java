@@ -144,12 +144,25 @@ public final class Trip {
         changed = true;
         int firstEvent = visits.events().size();
         for (CollectionRule rule : rules.document().collections()) {
-            if (!isPending(rule) && (isLate || checkSpeed(rule, reported, topic, last))) {
+            if (!isPending(rule)) {
                 test(rule, reported, topic, last, isLate);
             }
         }
         sortEventsFrom(firstEvent);
         return !isLate;
+    }
+
+    /** Returns a task that gives this trip its present fix and visits again, after {@link #apply} has thrown. */
+    public Runnable savepoint() {
+        StateFix savedFix = fix;
+        String savedTopic = fixTopic;
+        List<CollectionTrack> savedTracks = List.copyOf(tracks);
+        return () -> {
+            fix = savedFix;
+            fixTopic = savedTopic;
+            tracks.clear();
+            tracks.addAll(savedTracks);
+        };
     }
 
     /** Returns the last fix that the trip will have after a message with this fix or none, and changes nothing. */
@@ -181,41 +194,6 @@ public final class Trip {
         } else if (track != null && !isLate) {
             put(visits.afterFixOnOtherTopic(collection, track, latest));
         }
-    }
-
-    /**
-     * Returns whether a collection accepts the newest fix. A fix that implies an impossible speed is held back. If the
-     * next fix confirms it, by being plausible only from there, this method applies the held fix first.
-     */
-    private boolean checkSpeed(CollectionRule rule, Fix reported, String topic, StateFix latest) {
-        CollectionTrack track = trackOf(rule.name());
-        if (track == null) {
-            return true;
-        }
-        StateFix held = track.getUnconfirmed();
-        boolean isJump = isJump(rule, track.getFix(), latest);
-        boolean isConfirmed =
-                isJump && held != null && held.getTime() < latest.getTime() && !isJump(rule, held, latest);
-        if (isJump || held != null) {
-            put(GeofenceVisits.withUnconfirmed(track, isJump && !isConfirmed ? latest : null));
-        }
-        if (isConfirmed) {
-            StateFix first = Objects.requireNonNull(held);
-            test(rule, visits.fixAt(first, reported.appendedAt()), topic, first, /* isLate= */ false);
-        }
-        return !isJump || isConfirmed;
-    }
-
-    private static boolean isJump(CollectionRule rule, StateFix from, StateFix to) {
-        if (Double.isInfinite(rule.maxSpeed())) {
-            return false;
-        }
-        double meters = GeofenceVisits.locationOf(from).distance(GeofenceVisits.locationOf(to))
-                - from.getAccuracy()
-                - to.getAccuracy();
-        // Many devices report whole seconds, so two fixes with the same time can be almost a second apart.
-        double hours = Math.max(to.getTime() - from.getTime(), 1_000) / 3_600_000.0;
-        return meters / 1_000 > rule.maxSpeed() * hours;
     }
 
     /** Returns whether a collection has tested a fix of this trip that is not older than the given time. */
@@ -277,9 +255,8 @@ public final class Trip {
         sortEventsFrom(firstEvent);
     }
 
-    private void reconcile(GeofenceCollection collection, StateFix newest) {
+    private void reconcile(GeofenceCollection collection, StateFix last) {
         CollectionTrack stored = trackOf(collection.rule().name());
-        StateFix last = stored == null || stored.getUnconfirmed() == null ? newest : stored.getFix();
         CollectionTrack track = stored;
         if (fixTopic != null && collection.rule().topic().matches(fixTopic)) {
             track = visits.withFix(collection, stored, last, fixTopic);

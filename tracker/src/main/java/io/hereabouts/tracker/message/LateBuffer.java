@@ -1,21 +1,18 @@
 package io.hereabouts.tracker.message;
 
 import io.hereabouts.schemas.avro.LateMessage;
-import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
-import io.hereabouts.schemas.avro.UserProperty;
-import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,8 +36,6 @@ public final class LateBuffer {
     /** The longest wait, for a device all of whose messages are late. */
     private static final long MAX_WAIT_MILLIS = Duration.ofMinutes(15).toMillis();
 
-    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-
     private final String entity;
     private final List<LateMessage> messages;
     private final StateBudget budget;
@@ -62,22 +57,7 @@ public final class LateBuffer {
      * @param keepsPayload whether the events at geofences can have fields of the payload
      */
     public void add(Report report, @Nullable StateFix fix, boolean isForAlarms, boolean keepsPayload) {
-        ByteBuffer payload = report.publication().getPayload();
-        Map<String, String> properties = new HashMap<>();
-        if (isForAlarms) {
-            report.publication()
-                    .getUserProperties()
-                    .forEach(each -> properties.putIfAbsent(each.getName(), each.getValue()));
-        }
-        LateMessage message = new LateMessage(
-                report.topic(),
-                report.reading().time(),
-                report.reading().hasDeviceTime(),
-                report.appendedAt(),
-                fix,
-                isForAlarms,
-                properties,
-                isForAlarms || keepsPayload ? payload : EMPTY);
+        LateMessage message = StoredMessages.of(report, fix, isForAlarms, keepsPayload);
         messages.add(message);
         excess = budget.grow(Part.PAST, StateBudget.bytesOf(message)) ? null : message;
     }
@@ -117,7 +97,8 @@ public final class LateBuffer {
         messages.sort(Comparator.comparingLong(LateMessage::getTime).thenComparing(each -> each.getFix() == null));
         int drained = 0;
         for (boolean continues = true; continues && drained < messages.size(); drained++) {
-            continues = apply.test(reportOf(messages.get(drained)));
+            LateMessage message = messages.get(drained);
+            continues = apply.test(StoredMessages.toReport(entity, message, /* isLive= */ true, message.getAppendedAt()));
         }
         messages.subList(0, drained).clear();
         if (excess != null && messages.remove(excess)) {
@@ -126,30 +107,9 @@ public final class LateBuffer {
         excess = null;
     }
 
-    private Report reportOf(LateMessage message) {
-        Publication publication = Publication.newBuilder()
-                .setTopic(message.getTopic())
-                .setPublicationId("")
-                .setPublisher("")
-                .setEdge("")
-                .setQos(0)
-                .setRetain(false)
-                .setEventTime(message.getTime())
-                .setUserProperties(message.getUserProperties().entrySet().stream()
-                        .map(each -> new UserProperty(each.getKey(), each.getValue()))
-                        .toList())
-                .setPayload(message.getPayload())
-                .build();
-        StateFix at = message.getFix();
-        return new Report(
-                entity,
-                Report.NO_USER,
-                new Reading(publication, message.getTime(), message.getHasDeviceTime(), /* isLive= */ true),
-                at == null ? null : Report.fixOf(entity, at, /* isLive= */ true, message.getAppendedAt()),
-                /* isOwnFix= */ false,
-                message.getAppendedAt(),
-                /* isWill= */ false,
-                message.getForAlarms());
+    /** Returns the waiting fixes, which are in the order of their times during {@link #drain}. */
+    public Stream<StateFix> fixes() {
+        return messages.stream().map(LateMessage::getFix).filter(Objects::nonNull);
     }
 
     public List<LateMessage> toRecords() {

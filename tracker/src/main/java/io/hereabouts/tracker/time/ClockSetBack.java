@@ -39,7 +39,8 @@ public final class ClockSetBack {
         TrackedEntity.Builder copy = TrackedEntity.newBuilder(stored)
                 .setLastHeard(appendedAt)
                 .setTripGaps(List.of())
-                .setLateMessages(List.of());
+                .setLateMessages(List.of())
+                .setWaitingFix(null);
         if (copy.getFix() != null) {
             copy.setFix(notAfter(latest, copy.getFix()));
         }

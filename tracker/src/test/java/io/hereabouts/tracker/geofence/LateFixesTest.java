@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests late, duplicate, misdated and stray fixes. Times are minutes after {@link TrackerDriver#START}. */
+/** Tests late, duplicate and misdated fixes. Times are minutes after {@link TrackerDriver#START}. */
 class LateFixesTest {
 
     private static final String RULES =
@@ -302,30 +302,5 @@ class LateFixesTest {
         tracker.publish("ship", dated(tracker.fix(A, 52.5), time.toEpochMilli()));
 
         assertThat(events()).containsExactly("enter port/a 0");
-    }
-
-    @Test
-    void shouldIgnoreAStrayFixEvenWhenTheGeofencesChange() throws Exception {
-        tracker.useRules(RULES.formatted("max-speed: 50"));
-        fix(0, A);
-
-        fix(1, B);
-        fix(1, B);
-        tracker.addSite("port/c", "POINT (14 52.5)");
-        fix(2, A);
-
-        assertThat(events()).containsExactly("enter port/a 0");
-    }
-
-    @Test
-    void shouldAcceptAJumpThatTheNextFixConfirms() throws Exception {
-        tracker.useRules(RULES.formatted("max-speed: 50"));
-        fix(0, A);
-        fix(1, B);
-        assertThat(events()).containsExactly("enter port/a 0");
-
-        fix(2, B + 0.005);
-
-        assertThat(events()).containsExactly("exit port/a 1", "enter port/b 1", "exit port/b 2");
     }
 }

@@ -16,15 +16,20 @@ import java.util.stream.Stream;
  * @param dwell the seconds from the enter event to the dwell event, by the times of the fixes; 0 if {@code events} does
  *     not contain the dwell event
  * @param hysteresis the meters by which a fix must be outside the geofence to cause an exit event
+ * @param maxSpeed the km/h above which a fix can be a stray fix; {@link #UNSET} for the default, and infinite for off
  */
-public record Detection(Set<Event> events, double dwell, double hysteresis) {
+public record Detection(Set<Event> events, double dwell, double hysteresis, double maxSpeed) {
 
     /** The hysteresis in meters for a subscription that does not set one. */
     public static final double DEFAULT_HYSTERESIS = 20;
 
+    /** The value of {@link #maxSpeed} if {@code max-speed} is not given. */
+    public static final double UNSET = 0;
+
+    private static final String OFF = "off";
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,20})?");
 
-    /** Thrown if the value of {@code detect}, {@code dwell} or {@code hysteresis} is invalid or missing. */
+    /** Thrown if the value of {@code detect} or of one of its parameters is invalid or missing. */
     public static final class InvalidDetectionException extends IllegalArgumentException {
         public final String property;
         public final String problem;
@@ -40,17 +45,24 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
         events = Collections.unmodifiableSet(EnumSet.copyOf(events));
     }
 
+    /** Creates a detection with the default rule for stray fixes. */
+    public Detection(Set<Event> events, double dwell, double hysteresis) {
+        this(events, dwell, hysteresis, UNSET);
+    }
+
     /**
-     * Parses the values of the user properties {@code detect}, {@code dwell} and {@code hysteresis}.
+     * Parses the values of the user properties {@code detect}, {@code dwell}, {@code hysteresis} and {@code max-speed}.
      *
-     * @return empty if all three are absent
+     * @return empty if all four are absent
      * @throws InvalidDetectionException if a value is invalid or missing
      */
     public static Optional<Detection> parse(
-            Optional<String> detect, Optional<String> dwell, Optional<String> hysteresis) {
+            Optional<String> detect, Optional<String> dwell, Optional<String> hysteresis, Optional<String> maxSpeed) {
         if (detect.isEmpty()) {
-            if (dwell.isPresent() || hysteresis.isPresent()) {
-                throw new InvalidDetectionException(dwell.isPresent() ? "dwell" : "hysteresis", "given without detect");
+            if (dwell.isPresent() || hysteresis.isPresent() || maxSpeed.isPresent()) {
+                throw new InvalidDetectionException(
+                        dwell.isPresent() ? "dwell" : hysteresis.isPresent() ? "hysteresis" : "max-speed",
+                        "given without detect");
             }
             return Optional.empty();
         }
@@ -65,7 +77,21 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
         return Optional.of(new Detection(
                 events,
                 dwell.map(text -> number("dwell", text, "seconds")).orElse(0.0),
-                hysteresis.map(text -> number("hysteresis", text, "meters")).orElse(DEFAULT_HYSTERESIS)));
+                hysteresis.map(text -> number("hysteresis", text, "meters")).orElse(DEFAULT_HYSTERESIS),
+                maxSpeed.map(Detection::speed).orElse(UNSET)));
+    }
+
+    private static double speed(String text) {
+        String word = text.strip();
+        // YAML 1.1 reads an unquoted off as false.
+        if (word.equals(OFF) || word.equals("false")) {
+            return Double.POSITIVE_INFINITY;
+        }
+        if (!NUMBER.matcher(word).matches() || Double.parseDouble(word) < 1) {
+            throw new InvalidDetectionException(
+                    "max-speed", "is '" + text + "', expected km/h from 1 to 999999999, or " + OFF);
+        }
+        return Double.parseDouble(word);
     }
 
     private static Set<Event> events(String words) {
@@ -93,10 +119,14 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
      */
     public static Detection ofCanonical(String text) {
         String[] parts = text.split(" ", -1);
-        if (parts.length != 3) {
+        if (parts.length != 3 && parts.length != 4) {
             throw new IllegalArgumentException("'" + text + "' is not events, seconds and meters");
         }
-        return new Detection(events(parts[0]), Double.parseDouble(parts[1]), Double.parseDouble(parts[2]));
+        return new Detection(
+                events(parts[0]),
+                Double.parseDouble(parts[1]),
+                Double.parseDouble(parts[2]),
+                parts.length == 3 ? UNSET : speed(parts[3]));
     }
 
     /** Returns the {@link #dwell} time in milliseconds. */
@@ -104,9 +134,20 @@ public record Detection(Set<Event> events, double dwell, double hysteresis) {
         return Math.round(dwell * 1_000);
     }
 
-    /** Returns the events, the dwell time and the hysteresis as one text, such as {@code exit,enter 0 20}. */
+    /**
+     * Returns the events, the dwell time, the hysteresis and a given maximum speed as one text, such as
+     * {@code exit,enter 0 20} or {@code exit 0 20 off}.
+     */
     public String canonicalText() {
-        return words() + " " + Decimals.format(dwell) + " " + Decimals.format(hysteresis);
+        return words() + " " + Decimals.format(dwell) + " " + Decimals.format(hysteresis)
+                + maxSpeedText().map(text -> " " + text).orElse("");
+    }
+
+    /** Returns the value of {@code max-speed}; empty if it is not given. */
+    public Optional<String> maxSpeedText() {
+        return maxSpeed == UNSET
+                ? Optional.empty()
+                : Optional.of(Double.isInfinite(maxSpeed) ? OFF : Decimals.format(maxSpeed));
     }
 
     /** Returns the names of the events, separated by commas, such as {@code exit,enter}. */

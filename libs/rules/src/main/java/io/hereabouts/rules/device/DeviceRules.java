@@ -76,8 +76,14 @@ public record DeviceRules(List<PublishRule> publish, Map<String, ConstraintParse
             return Optional.empty();
         }
         Map<String, List<String>> properties = new HashMap<>();
-        for (String key :
-                List.of(KEYS.neighborhood(), KEYS.geofence(), KEYS.contentFilter(), "detect", "dwell", "hysteresis")) {
+        for (String key : List.of(
+                KEYS.neighborhood(),
+                KEYS.geofence(),
+                KEYS.contentFilter(),
+                "detect",
+                "dwell",
+                "hysteresis",
+                "max-speed")) {
             written.textOrJson(key).ifPresent(value -> properties.put(key, List.of(value)));
         }
         written.refuseUnknownKeys();

@@ -14,7 +14,6 @@ import java.util.Set;
  *
  * @param distance the distance by which each geofence extends beyond the geometry of its entity
  * @param topic selects the publications whose locations are tested against the geofences
- * @param maxSpeed the speed in km/h above which a fix counts only if the next fix confirms it; infinite by default
  * @param properties the names of the properties that are copied from a geofence's entity into its events
  * @param payload the names of the fields that are copied from a message into the events that it causes
  */
@@ -24,7 +23,6 @@ public record CollectionRule(
         Distance distance,
         TopicFilter topic,
         Detection detection,
-        double maxSpeed,
         Set<String> properties,
         List<String> payload) {
 
@@ -42,14 +40,13 @@ public record CollectionRule(
         Optional<String> detect = Optional.of(events.isEmpty() ? "enter,exit" : String.join(",", events));
         Optional<String> dwell = entry.text("dwell");
         Optional<String> hysteresis = entry.text("hysteresis");
+        Optional<String> maxSpeed = entry.text("max-speed");
         Optional<Detection> detection = Optional.empty();
         try {
-            detection = Detection.parse(detect, dwell, hysteresis);
+            detection = Detection.parse(detect, dwell, hysteresis, maxSpeed);
         } catch (Detection.InvalidDetectionException e) {
             entry.problem(e.property, e.problem);
         }
-        double maxSpeed = entry.parsed("max-speed", text -> RuleKeys.number(text, 1, "km/h"))
-                .orElse(Double.POSITIVE_INFINITY);
         Set<String> properties = Set.copyOf(entry.texts("properties"));
         List<String> payload = List.copyOf(entry.words("payload"));
         if (payload.size() > MAX_PAYLOAD_FIELDS) {
@@ -62,7 +59,7 @@ public record CollectionRule(
                         entry.problem("payload", "has '" + pointer + "', expected names such as speed or engine.rpm"));
         entry.refuseUnknownKeys();
         return detection.flatMap(wanted -> geofences.map(
-                source -> new CollectionRule(name, source, distance, topic, wanted, maxSpeed, properties, payload)));
+                source -> new CollectionRule(name, source, distance, topic, wanted, properties, payload)));
     }
 
     /** Returns whether the geofences follow moving entities, so that there is no {@link #descriptor}. */
