@@ -111,9 +111,25 @@ public final class HistoryQueries {
         return new Select(columns, segment.table()).about(scope);
     }
 
-    /** Returns the fixes of an entity, the oldest first. A page also ends at about 4 MiB of payloads. */
+    /**
+     * Returns the fixes of an entity without its stray fixes, the oldest first. A page can have fewer fixes than the
+     * limit, but is empty only at the end. It also ends at about 4 MiB of payloads.
+     */
     public HistoryPage<TrackPoint> track(EntityId entity, TimeRange range, Cursor.@Nullable Token after, int limit)
             throws HistoryException {
+        Cursor.Token from = after;
+        while (true) {
+            HistoryPage<TrackPoint> page = recordedFixes(entity, range, from, limit);
+            List<TrackPoint> kept = database.read(sql -> StrayFixes.without(sql, entity, page.items()));
+            if (!kept.isEmpty() || page.items().isEmpty() || !page.hasMore()) {
+                return new HistoryPage<>(kept, page.hasMore());
+            }
+            from = Cursor.Token.parse(page.items().getLast().cursor().toString());
+        }
+    }
+
+    private HistoryPage<TrackPoint> recordedFixes(
+            EntityId entity, TimeRange range, Cursor.@Nullable Token after, int limit) throws HistoryException {
         String columns = FIX_CURSOR + ", lon, lat, topic, " + bounded("payload") + ", " + bounded("raw_payload");
         // The range is narrowed to the cursor, because SQLite uses only one lower bound to search an index.
         boolean isInside = after != null

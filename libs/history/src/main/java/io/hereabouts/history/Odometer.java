@@ -49,7 +49,7 @@ final class Odometer {
         for (int end = 1; end <= track.size(); end++) {
             if (end == track.size()
                     || track.get(end).replayed() != track.get(start).replayed()) {
-                addLegs(withoutStrays(track.subList(start, end)), totals);
+                addLegs(withoutStrays(StrayFixes.without(track.subList(start, end))), totals);
                 start = end;
             }
         }
@@ -77,6 +77,7 @@ final class Odometer {
         return kept;
     }
 
+    /** Omits the fixes that add a false distance, although they are too near or too slow for {@link StrayFixes}. */
     private static List<Point> withoutStrays(List<Point> fixes) {
         List<Point> kept = new ArrayList<>(fixes.size());
         for (int i = 0; i < fixes.size(); i++) {

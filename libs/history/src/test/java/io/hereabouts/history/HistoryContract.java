@@ -2097,6 +2097,21 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldOmitAStrayFixFromATrackWithAnySizeOfPages() throws Exception {
+        Partition log = new Partition();
+        int[] longitudes = {1, 1, 2, 1, 3, 3};
+        for (int i = 0; i < longitudes.length; i++) {
+            Instant time = NOON.plusSeconds(10L * i);
+            log.add(time, VAN, fix("fleet/7", time, longitudes[i], String.valueOf(i)));
+        }
+        log.recordWith(FLEET);
+
+        for (int limit : List.of(1, 2, 3, 100)) {
+            assertThat(track(VAN, TimeRange.ALL, limit)).map(TrackPoint::json).containsExactly("0", "1", "3", "4", "5");
+        }
+    }
+
+    @Test
     void shouldBoundAPageOfATrackWithTheLargestPayloads() throws Exception {
         Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "x".repeat(2_000_000)));
         IntStream.range(0, 80).forEach(i -> log.add(NOON, VAN, fix("fleet/7", NOON, 1, "x".repeat(65_536))));

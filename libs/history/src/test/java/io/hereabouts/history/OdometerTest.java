@@ -87,6 +87,26 @@ class OdometerTest {
         assertThat(metres()).isCloseTo(expected, within(1.0));
     }
 
+    @Test
+    void shouldOmitTheStrayFixThatTheEventsOmit() {
+        add(0, 0, 0);
+        add(2, -600, 0);
+        add(4.5, 10, 0);
+        add(600, 5_000, 0);
+
+        assertThat(StrayFixes.without(fixes)).hasSize(3).doesNotContain(fixes.get(1));
+        assertThat(metres()).isCloseTo(5_000, within(1.0));
+    }
+
+    @Test
+    void shouldKeepAJumpWhoseWaitHadEndedBeforeTheNextFix() {
+        add(0, 0, 0);
+        add(2, 600, 0);
+        add(5, 0, 0);
+
+        assertThat(StrayFixes.without(fixes)).isEqualTo(fixes);
+    }
+
     private void add(double seconds, double east, double north) {
         long time = Math.round(seconds * 1_000);
         double lon = Math.IEEEremainder(180 + Math.toDegrees(east / 6_378_137), 360);

@@ -77,7 +77,7 @@ record HistoryInput(List<PhysicalEntity> world, List<String[]> positions, List<S
         world.add(entity("district/1", "district", "POLYGON ((-97.5 30, -97 30, -97 31, -97.5 31, -97.5 30))"));
         List<String[]> positions = new ArrayList<>();
         for (int n = 0; n < 600; n++) {
-            Instant time = Instant.parse("2017-03-21T12:00:00Z").plusSeconds(10L * n);
+            Instant time = Instant.parse("2017-03-21T12:00:00Z").plusSeconds(15L * n);
             positions.add("%d,%s,%d.5,7,1,30.2,-97.%02d5,North"
                     .formatted(n % 6, time, n % 40, n % 100)
                     .split(",", -1));
