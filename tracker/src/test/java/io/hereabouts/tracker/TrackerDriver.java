@@ -265,7 +265,7 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
 
     private static CollectionRule allowingJumps(CollectionRule rule) {
         Detection wanted = rule.detection();
-        double maxSpeed = StrayRule.combine(wanted.maxSpeed(), StrayRule.OFF.maxSpeed());
+        double maxSpeed = wanted.maxSpeed() == Detection.UNSET ? StrayRule.OFF.maxSpeed() : wanted.maxSpeed();
         return new CollectionRule(
                 rule.name(),
                 rule.geofences(),

@@ -324,7 +324,8 @@ abstract class HistoryContract {
         Partition log = new Partition();
         for (int i = 0; i < 900; i++) {
             Instant time = NOON.minusSeconds(60L * random.nextInt(300));
-            double lon = random.nextDouble();
+            // Within 111 m, no fix is a stray fix.
+            double lon = random.nextDouble() / 1_000;
             Publication publication = fix(i % 2 == 0 ? "fleet/a" : "fleet/b", time, lon, "{\"speed\": " + i + "}");
             sent.add(new Sent("van/" + i % 5, time, lon, i, i % 3 == 0 ? replayed(publication, "") : publication));
             Sent next = sent.get(i);
@@ -350,7 +351,7 @@ abstract class HistoryContract {
                         .map(Sent::lon)
                         .toList());
 
-        Circle circle = new Circle(new Location(0.5, 0.25), 40_000);
+        Circle circle = new Circle(new Location(0.0005, 0.00025), 40);
         sent.removeIf(each -> !circle.covers(new Location(each.lon, 0)));
         HistoryPage<Presence> inside = queries.entities(circle, range, "van/0", 3);
         assertThat(inside.hasMore()).isTrue();
@@ -1919,7 +1920,7 @@ abstract class HistoryContract {
             sql.update("ALTER TABLE " + table + " ADD COLUMN extra integer CHECK (lon <> 2)");
         });
         for (int i = 1; i < 9; i++) {
-            log.add(NOON, VAN, fix("fleet/7", NOON, i == 1 ? 999 : 1 + i % 3, "" + i));
+            log.add(NOON, VAN, fix("fleet/7", NOON, i == 1 ? 999 : i % 3 == 1 ? 2 : 1, "" + i));
         }
         log.recordWith(FLEET);
         log.recordWith(FLEET);

@@ -6,7 +6,6 @@ import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.event.Visit;
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
@@ -88,7 +87,7 @@ final class Detector {
 
     private final Map<String, Track> inside = new LinkedHashMap<>(2, 0.75f, true);
 
-    /** The number of fences for each value of {@code max-speed} that a subscription gives. */
+    /** The number of fences for each maximum speed. */
     private final NavigableMap<Double, Integer> maxSpeeds = new TreeMap<>();
 
     private final LongConsumer memory;
@@ -137,11 +136,9 @@ final class Detector {
 
     private void count(Fence fence, int sign) {
         handles.merge(fence.subscription.handle(), sign, (a, b) -> a + b == 0 ? null : a + b);
-        double maxSpeed = fence.detection().maxSpeed();
-        if (maxSpeed != Detection.UNSET) {
-            maxSpeeds.merge(maxSpeed, sign, (a, b) -> a + b == 0 ? null : a + b);
-        }
-        group.countSpeed(StrayRule.of(maxSpeed), sign);
+        StrayRule rule = StrayRule.of(fence.detection());
+        maxSpeeds.merge(rule.maxSpeed(), sign, (a, b) -> a + b == 0 ? null : a + b);
+        group.countSpeed(rule, sign);
         if (fence.detects(Event.CROSS)) {
             detectingCross += sign;
             log.detectingCross += sign;
@@ -156,9 +153,9 @@ final class Detector {
         return !Collections.disjoint(handles.keySet(), routed);
     }
 
-    /** Returns the rule for all fences, which share the tracks; see {@link StrayRule#combine}. */
+    /** Returns the rule with the lowest speed, because all fences share the tracks. */
     private StrayRule strayRule() {
-        return StrayRule.of(maxSpeeds.isEmpty() ? Detection.UNSET : maxSpeeds.firstKey());
+        return new StrayRule(maxSpeeds.firstKey());
     }
 
     /**
@@ -202,7 +199,8 @@ final class Detector {
                 strayRule().isJump(before.last, next) ? offer.delivery().get() : null;
         if (delivery != null && delivery.getPublication().remaining() <= Jump.MAX_PUBLICATION_BYTES) {
             Jump jump = new Jump(before.last, offer, delivery);
-            log.trackChanged(update(fix.thing(), before.last, before.visits, before.topic, /* isShared= */ false, jump));
+            log.trackChanged(
+                    update(fix.thing(), before.last, before.visits, before.topic, /* isShared= */ false, jump));
         } else {
             apply(before, offer, null, out, null);
         }
@@ -215,8 +213,8 @@ final class Detector {
         Jump jump = Objects.requireNonNull(before.waiting);
         Fix fix = jump.toFix(track.thing);
         List<Long> routed = jump.stored.getHandles();
-        List<Fence> near = new ArrayList<>(
-                fences.size() <= FEW_FENCES ? fences.values() : group.fencesNear(this, fix, routed));
+        List<Fence> near =
+                new ArrayList<>(fences.size() <= FEW_FENCES ? fences.values() : group.fencesNear(this, fix, routed));
         near.removeIf(fence -> !fence.isRoutedBy(routed));
         WaitingDelivery delivery = jump.stored.getDelivery();
         apply(before, new Offer(jump.stored.getTopic(), fix, routed, near, null, () -> delivery), null, out, delivery);
@@ -290,7 +288,8 @@ final class Detector {
         for (Visit<Fence> visit : before.visits) {
             Fence fence = visit.fence();
             if (isReported && !fence.removed && fence.detects(Event.EXIT)) {
-                out.add(new Detected(fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic), null));
+                out.add(new Detected(
+                        fence.subscription, Event.EXIT, /* covered= */ false, new Gone(entity, topic), null));
             }
         }
         log.recordEvent(offset, before);

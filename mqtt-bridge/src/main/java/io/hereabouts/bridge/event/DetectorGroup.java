@@ -151,12 +151,12 @@ final class DetectorGroup {
             // therefore record the fix itself, unless that detector already uses a newer fix of the group.
             long lateUpTo = isForAll && known != null && known.handles.containsAll(routed) ? known.number : 0;
             detectingCross.tailMap(lateUpTo).values().forEach(include);
-        } else if (!detectingCross.isEmpty() && StrayRule.of(maxSpeeds.firstKey()).isJump(before, shared)) {
+        } else if (!detectingCross.isEmpty() && new StrayRule(maxSpeeds.firstKey()).isJump(before, shared)) {
             // No crossing may start at a stray fix, so each of these detectors must decide about the jump.
             detectingCross.values().forEach(include);
         }
-        concerned.forEach(
-                (detector, near) -> each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared, delivery)));
+        concerned.forEach((detector, near) ->
+                each.accept(detector, new Detector.Offer(topic, fix, routed, near, shared, delivery)));
         if (shared != null) {
             fixes.put(fix.thing(), shared, routed);
         }

@@ -90,7 +90,8 @@ public final class Events implements SubscriptionTable.DetectionListener {
 
     @Override
     public void put(Subscription subscription, @Nullable Area area) {
-        TrackLog log = byClient.computeIfAbsent(subscription.client(), client -> new TrackLog(client, catchingUp, withWaiting));
+        TrackLog log = byClient.computeIfAbsent(
+                subscription.client(), client -> new TrackLog(client, catchingUp, withWaiting));
         log.detectors
                 .computeIfAbsent(subscription.topicFilter(), filter -> {
                     DetectorGroup group =

@@ -201,7 +201,10 @@ final class TrackLog {
         outdated = false;
         unstored = false;
         return new Events.Stored(
-                new StoredEvents(nextPage - pages.size(), pages.size(), ByteBuffer.wrap(page(changed.iterator(), /* withJumps= */ true))),
+                new StoredEvents(
+                        nextPage - pages.size(),
+                        pages.size(),
+                        ByteBuffer.wrap(page(changed.iterator(), /* withJumps= */ true))),
                 new LinkedHashMap<>(pages));
     }
 

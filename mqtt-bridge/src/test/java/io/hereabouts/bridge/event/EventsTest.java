@@ -127,7 +127,7 @@ class EventsTest {
     }
 
     @Test
-    void shouldUseTheLowestSpeedThatASubscriptionSetsAndDropTheJumpOfAForgottenEntity() {
+    void shouldUseTheLowestSpeedOfAllSubscriptionsAndDropTheJumpOfAForgottenEntity() {
         allowsJumps = false;
         Subscription first = fence("a", 0, 100, "exit");
         Subscription second = fence("b", 0, 100, "enter", "max-speed", "50");
@@ -587,7 +587,9 @@ class EventsTest {
     private static List<String> describe(List<Detected> detected) {
         return detected.stream()
                 .map(each -> each.event() + " " + each.subscription().name().orElseThrow()
-                        + (each.waited() == null ? "" : " at offset " + each.waited().getOffset()))
+                        + (each.waited() == null
+                                ? ""
+                                : " at offset " + each.waited().getOffset()))
                 .toList();
     }
 

@@ -259,6 +259,45 @@ class AgreementSimulationTest implements Agreement.Api {
         }
     }
 
+    @Test
+    void shouldAgreeWithTheTripWithoutItsStrayFixes() throws Exception {
+        tracker.detectStrayFixes();
+        tracker.useRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms).replaceAll(",\\s+max-speed: off", ""));
+        Random random = new Random(1);
+        long start = now().getEpochSecond();
+        List<Long> times = new ArrayList<>();
+        for (int round = 0; round < 4; round++) {
+            long begin = start + (long) round * Town.ROUND;
+            for (Message fix : trip(begin, 4, random)) {
+                // The next fix comes before the wait of the stray fix has ended.
+                Message stray = moved(fix, 10, Optional.of(13.43));
+                boolean isLast = fix.time() == begin + 45;
+                // The last jump is a real one, and no fix follows it.
+                Message counted = isLast ? stray : moved(fix, 10, Optional.empty());
+                for (Message sent : List.of(fix, stray)) {
+                    passUntil(sent.time());
+                    tracker.publish(sent.entity(), publication(sent));
+                }
+                for (Message each : List.of(fix, counted)) {
+                    model.add(each, each.time());
+                    each.lon().ifPresent(lon -> times.add(each.time()));
+                }
+            }
+            catchUp(begin + Town.ROUND - 2);
+
+            agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
+            assertThat(new HistoryQueries(database)
+                            .track(EntityId.of("van/2"), TimeRange.ALL, null, 100)
+                            .items())
+                    .map(point -> point.time().getEpochSecond())
+                    .isEqualTo(times);
+        }
+    }
+
+    private static Message moved(Message fix, int seconds, Optional<Double> lon) {
+        return new Message(fix.entity(), fix.topic(), fix.time() + seconds, lon, fix.fields(), false, false);
+    }
+
     /** Returns fixes of {@code van/2} in and around the depot, 15 s apart. */
     private static List<Message> trip(long start, int fixes, Random random) {
         return LongStream.range(0, fixes)

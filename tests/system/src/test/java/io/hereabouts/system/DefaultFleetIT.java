@@ -100,7 +100,8 @@ class DefaultFleetIT {
         try (WebhookReceiver office = new WebhookReceiver(0);
                 ChildProcess up = Launcher.up(directory).start();
                 MqttTestClient gateway = MqttTestClient.connected(up.port("mqtt"), "gateway")) {
-            api = new ApiClient(URI.create("http://127.0.0.1:" + up.port("console")), "Content-Type", "application/json");
+            api = new ApiClient(
+                    URI.create("http://127.0.0.1:" + up.port("console")), "Content-Type", "application/json");
             importDistricts(districts, up);
             setUpFleet(gateway, office);
             borders = bordersOf(Austin.districts(districts));
@@ -247,7 +248,11 @@ class DefaultFleetIT {
             JsonNode event = JSON.readTree(post.body());
             if (ids.add(post.id())) {
                 counts.computeIfAbsent(event.path("entity").asText(), bus -> new TreeMap<>())
-                        .merge(event.path("event").asText() + event.path("geofence").asText(), 1, Integer::sum);
+                        .merge(
+                                event.path("event").asText()
+                                        + event.path("geofence").asText(),
+                                1,
+                                Integer::sum);
             }
         }
         tracks.forEach((bus, fixes) -> {

@@ -237,8 +237,8 @@ class DeviceRulesIT {
 
     @Test
     void shouldCauseNoEventByAFixThatTheRuleLeavesOut() throws Exception {
-        MqttTestClient events =
-                subscriber(topic("gps/+"), "geofence", "CIRCLE (11.5 48.1, 100)", "detect", "enter,exit", "max-speed", "off");
+        MqttTestClient events = subscriber(
+                topic("gps/+"), "geofence", "CIRCLE (11.5 48.1, 100)", "detect", "enter,exit", "max-speed", "off");
         MqttTestClient plain = subscriber(topic("gps/+"));
         String fix = "{\"pos\":\"%s\",\"acc\":%d,\"ts\":\"2024030110150%d\"}";
         String[] fixes = {

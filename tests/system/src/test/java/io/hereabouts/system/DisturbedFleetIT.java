@@ -46,7 +46,7 @@ class DisturbedFleetIT {
     private static final String RULES = """
             collections:
               exact: {geofences: {stages: [{categories: [district]}]}, hysteresis: 0, max-speed: off}
-              tolerant: {geofences: {stages: [{categories: [district]}]}}
+              tolerant: {geofences: {stages: [{categories: [district]}]}, max-speed: off}
             history: {buses: {topic: 'buses/#'}}
             """;
 

@@ -65,7 +65,7 @@ class LimitedLoginIT {
             history:
               fleet: {topic: 'fleet/#', keep: 1d}
             collections:
-              depots: {geofences: {stages: [{categories: [depot]}]}}
+              depots: {geofences: {stages: [{categories: [depot]}]}, max-speed: off}
               convoy: {geofences: {moving: 'van/*'}, distance: 100, max-speed: off}
             alarms:
               fast: {topic: 'fleet/#', raise: payload.speed > 50}

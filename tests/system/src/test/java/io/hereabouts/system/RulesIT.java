@@ -397,7 +397,7 @@ class RulesIT {
         Edge edge = cluster.startEdge("one");
         MqttTestClient van = cluster.add(MqttTestClient.connected(edge.port(), "van"));
         van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 1, \"lat\": 1}");
-        van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 2, \"lat\": 2}");
+        van.publish("gps/7", AT_LEAST_ONCE, "{\"lon\": 1.002, \"lat\": 1}");
 
         CountDownLatch mayResolve = new CountDownLatch(1);
         Tracker tracker = cluster.add(Tracker.launch(

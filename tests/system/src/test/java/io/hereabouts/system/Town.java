@@ -199,7 +199,8 @@ final class Town {
                  cars: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/car/#', max-speed: off}
                  bikes: {geofences: {stages: [{categories: [district]}]}, topic: 'feed/bike/#', max-speed: off}
                  districts: {geofences: {stages: [{categories: [district]}]}, topic: 'town/#', max-speed: off}
-                 depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, topic: 'town/van/#'}
+                 depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, topic: 'town/van/#',
+                          max-speed: off}
                aggregates:
                  garage-load: {GARAGES, TIMES, LOAD}
                  garages: {GARAGES, TIMES}

@@ -64,11 +64,12 @@ class TrackerFailoverIT {
     private static final Duration SILENCE = Duration.ofSeconds(8);
 
     private static final String VANS = """
-            collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, detect: 'enter,exit'}}
+            collections: {depots: {geofences: {stages: [{categories: [depot]}]}, distance: 50, max-speed: off}}
             silence: {vans: {topic: 'fleet/watched', after: %d}}
             """.formatted(SILENCE.toSeconds());
 
-    private static final String NEAR_TRUCKS = "near: {geofences: {moving: 'truck/*'}, distance: 50, topic: 'workers'}";
+    private static final String NEAR_TRUCKS =
+            "near: {geofences: {moving: 'truck/*'}, distance: 50, topic: 'workers', max-speed: off}";
 
     /** The rounds of {@link #drive} for which the trucks stay. They outlast the two seconds until a position counts. */
     private static final int TRUCK_ROUNDS = 12;

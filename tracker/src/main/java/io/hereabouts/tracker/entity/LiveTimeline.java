@@ -2,7 +2,7 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
-import io.hereabouts.schemas.avro.WaitingMessage;
+import io.hereabouts.schemas.avro.StoredWaitingFix;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LiveAlarms;
@@ -43,7 +43,7 @@ final class LiveTimeline implements WaitingFix.Timeline {
             SilenceTimers silence,
             EntityAlarms alarms,
             LateTimeline late,
-            @Nullable WaitingMessage waitingFix) {
+            @Nullable StoredWaitingFix waitingFix) {
         this.values = values;
         this.silence = silence;
         this.alarms = alarms;
@@ -109,12 +109,15 @@ final class LiveTimeline implements WaitingFix.Timeline {
             rollback.run();
             throw e;
         }
+        // A message without a fix can have overtaken this one.
+        LateTimeline.Reservation reservation = late.reserveGaps(report, /* hasLateFix= */ false);
         if (report.isForAlarms()) {
             new LiveAlarms(alarms.selectByPlace(true)).apply(message, isLatestFix);
         }
         if (isLatestFix) {
             stateAlarms.afterMessage(report);
         }
+        late.hold(report, reservation);
     }
 
     WaitingFix waiting() {

@@ -3,7 +3,7 @@ package io.hereabouts.tracker.entity;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
-import io.hereabouts.schemas.avro.WaitingMessage;
+import io.hereabouts.schemas.avro.StoredWaitingFix;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
 import io.hereabouts.tracker.entity.WaitingFix.Admission;
@@ -24,7 +24,7 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
     private final EntityAlarms alarms;
     private final WaitingFix waiting;
 
-    ReplayedTimeline(EntityValues values, EntityAlarms alarms, @Nullable WaitingMessage waitingFix) {
+    ReplayedTimeline(EntityValues values, EntityAlarms alarms, @Nullable StoredWaitingFix waitingFix) {
         this.values = values;
         this.alarms = alarms;
         this.waiting = new WaitingFix(waitingFix, alarms, /* isLive= */ false, this);

@@ -7,7 +7,7 @@ import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.LateMessage;
 import io.hereabouts.schemas.avro.StateFix;
-import io.hereabouts.schemas.avro.WaitingMessage;
+import io.hereabouts.schemas.avro.StoredWaitingFix;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
 import io.hereabouts.tracker.message.Report;
@@ -18,6 +18,7 @@ import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class WaitingFix {
 
     private static final Logger LOG = LoggerFactory.getLogger(WaitingFix.class);
+
+    /** How many messages with the same fix can wait, such as one for each sensor of a device. */
+    private static final int MAX_MESSAGES = 16;
 
     /** The last fix of a trip, which is null before the first fix, and the tracks after it. */
     record Origin(@Nullable StateFix fix, List<CollectionTrack> tracks) {}
@@ -63,10 +67,10 @@ final class WaitingFix {
     private final EntityAlarms alarms;
     private final boolean isLive;
     private final Timeline timeline;
-    private @Nullable WaitingMessage waiting;
+    private @Nullable StoredWaitingFix waiting;
     private boolean changed;
 
-    WaitingFix(@Nullable WaitingMessage stored, EntityAlarms alarms, boolean isLive, Timeline timeline) {
+    WaitingFix(@Nullable StoredWaitingFix stored, EntityAlarms alarms, boolean isLive, Timeline timeline) {
         this.waiting = stored;
         this.alarms = alarms;
         this.isLive = isLive;
@@ -80,8 +84,8 @@ final class WaitingFix {
             return Admission.IGNORED;
         }
         if (waiting != null) {
-            LateMessage held = waiting.getMessage();
-            LastFix jump = GeofenceVisits.lastFix(held.getFix());
+            LastFix jump =
+                    GeofenceVisits.lastFix(waiting.getMessages().getFirst().getFix());
             Origin origin = timeline.originAt(jump.time());
             LastFix before = GeofenceVisits.lastFix(origin.fix);
             if (before.isNewerThan(fix)) {
@@ -94,9 +98,7 @@ final class WaitingFix {
                     : StrayRule.Verdict.CONFIRMS;
             switch (verdict) {
                 case REPEATS -> {
-                    boolean isDuplicate = held.getTopic().equals(report.topic())
-                            && held.getPayload().equals(report.publication().getPayload());
-                    return isDuplicate ? Admission.WAITS : Admission.IGNORED;
+                    return join(waiting, report);
                 }
                 case PRECEDES -> {
                     return ruleFor(report, origin).isStray(before, next, jump) ? Admission.IGNORED : Admission.COUNTS;
@@ -116,15 +118,31 @@ final class WaitingFix {
             return Admission.COUNTS;
         }
         StateFix jump = GeofenceVisits.stateAfter(origin.fix, fix);
-        WaitingMessage held = new WaitingMessage(
-                StoredMessages.of(report, jump, report.isForAlarms(), /* keepsPayload= */ true),
-                StrayRule.waitMillis(before, next));
-        if (!alarms.budget().grow(Part.PAST, StateBudget.bytesOf(held))) {
-            return Admission.COUNTS;
+        return hold(List.of(), report, jump, StrayRule.waitMillis(before, next)) ? Admission.WAITS : Admission.COUNTS;
+    }
+
+    /** Lets a further message with the waiting fix wait too, unless it is a duplicate. */
+    private Admission join(StoredWaitingFix held, Report report) {
+        List<LateMessage> messages = held.getMessages();
+        boolean isDuplicate = messages.stream()
+                .anyMatch(each -> each.getTopic().equals(report.topic())
+                        && each.getPayload().equals(report.publication().getPayload()));
+        StateFix jump = messages.getFirst().getFix();
+        return isDuplicate || (messages.size() < MAX_MESSAGES && hold(messages, report, jump, held.getMillis()))
+                ? Admission.WAITS
+                : Admission.IGNORED;
+    }
+
+    /** Adds a message to those that wait. Returns false if the entity's state has no room for it. */
+    private boolean hold(List<LateMessage> earlier, Report report, StateFix jump, long millis) {
+        LateMessage message = StoredMessages.of(report, jump, report.isForAlarms(), /* keepsPayload= */ true);
+        if (!alarms.budget().grow(Part.PAST, StateBudget.bytesOf(message))) {
+            return false;
         }
-        waiting = held;
+        waiting = new StoredWaitingFix(
+                Stream.concat(earlier.stream(), Stream.of(message)).toList(), millis);
         changed = true;
-        return Admission.WAITS;
+        return true;
     }
 
     private StrayRule ruleFor(Report report, Origin origin) {
@@ -141,27 +159,35 @@ final class WaitingFix {
 
     /** Returns when the waiting fix counts; {@link Uptime#NEVER} if there is none. */
     long nextDue(Uptime uptime) {
-        return waiting == null ? Uptime.NEVER : uptime.due(waiting.getMessage().getAppendedAt(), waiting.getMillis());
+        return waiting == null
+                ? Uptime.NEVER
+                : uptime.due(waiting.getMessages().getFirst().getAppendedAt(), waiting.getMillis());
     }
 
     /** Discards the waiting fix if it has come on a topic name that has ended. */
     void endTopic(String topic) {
-        if (waiting != null && waiting.getMessage().getTopic().equals(topic)) {
+        if (waiting != null && waiting.getMessages().getFirst().getTopic().equals(topic)) {
             waiting = null;
             changed = true;
         }
     }
 
     private void end(boolean counts, long now) {
-        WaitingMessage ended = Objects.requireNonNull(waiting);
+        StoredWaitingFix ended = Objects.requireNonNull(waiting);
         waiting = null;
         changed = true;
-        alarms.budget().release(StateBudget.bytesOf(ended));
-        Report report = StoredMessages.toReport(alarms.where().entity(), ended.getMessage(), isLive, now);
+        for (LateMessage message : ended.getMessages()) {
+            alarms.budget().release(StateBudget.bytesOf(message));
+            Report report = StoredMessages.toReport(alarms.where().entity(), message, isLive, now);
+            conclude(counts ? report : StoredMessages.withoutFix(report));
+        }
+    }
+
+    private void conclude(Report report) {
         List<TrackerEvent> events = alarms.events();
         int firstEvent = events.size();
         try {
-            timeline.conclude(counts ? report : StoredMessages.withoutFix(report));
+            timeline.conclude(report);
         } catch (TooComplexException e) {
             events.subList(firstEvent, events.size()).clear();
             LOG.warn("Ignoring a fix of {} that has waited: {}", report.entity(), e.getMessage());
@@ -173,7 +199,7 @@ final class WaitingFix {
     }
 
     @Nullable
-    WaitingMessage toRecord() {
+    StoredWaitingFix toRecord() {
         return waiting;
     }
 }

@@ -2,7 +2,6 @@ package io.hereabouts.tracker.geofence;
 
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.StrayRule;
-import io.hereabouts.model.geofence.Detection;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
@@ -44,21 +43,19 @@ public record CollectionRules(
     }
 
     /**
-     * Returns the rule for a fix on a topic name. An entity has one position, so one rule serves all collections that
-     * test the fix. If none does, the fix can cause no event, and need not wait.
+     * Returns the rule for a fix on a topic name. An entity has one position, so the lowest speed of the collections
+     * that test the fix applies to all. If none does, the fix can cause no event, and need not wait.
      *
      * @param tracks the entity's tracks, whose visits a fix on any topic name can end
      */
     public StrayRule strayRule(String topic, List<CollectionTrack> tracks) {
-        boolean isTested = false;
-        double maxSpeed = Detection.UNSET;
+        double maxSpeed = StrayRule.OFF.maxSpeed();
         for (CollectionRule rule : document.collections()) {
             if (rule.topic().matches(topic) || hasTrack(tracks, rule.name())) {
-                isTested = true;
-                maxSpeed = StrayRule.combine(maxSpeed, rule.detection().maxSpeed());
+                maxSpeed = Math.min(maxSpeed, StrayRule.of(rule.detection()).maxSpeed());
             }
         }
-        return isTested ? StrayRule.of(maxSpeed) : StrayRule.OFF;
+        return new StrayRule(maxSpeed);
     }
 
     private static boolean hasTrack(List<CollectionTrack> tracks, String collection) {

@@ -87,7 +87,7 @@ public final class MovingGeofences {
         this.rule = rule;
         this.pattern = pattern;
         this.metres = ((Distance.Fixed) rule.distance()).meters();
-        this.strays = StrayRule.of(rule.detection().maxSpeed());
+        this.strays = StrayRule.of(rule.detection());
         this.entities = entities;
     }
 

@@ -98,7 +98,8 @@ public final class LateBuffer {
         int drained = 0;
         for (boolean continues = true; continues && drained < messages.size(); drained++) {
             LateMessage message = messages.get(drained);
-            continues = apply.test(StoredMessages.toReport(entity, message, /* isLive= */ true, message.getAppendedAt()));
+            continues =
+                    apply.test(StoredMessages.toReport(entity, message, /* isLive= */ true, message.getAppendedAt()));
         }
         messages.subList(0, drained).clear();
         if (excess != null && messages.remove(excess)) {

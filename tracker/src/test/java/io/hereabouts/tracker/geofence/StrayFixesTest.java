@@ -104,7 +104,8 @@ class StrayFixesTest {
 
         tracker.processBacklog(1);
 
-        assertThat(events()).containsExactly("exit site/a 30", "enter site/b 30", "exit site/b 630", "enter site/a 630");
+        assertThat(events())
+                .containsExactly("exit site/a 30", "enter site/b 30", "exit site/b 630", "enter site/a 630");
     }
 
     @Test
@@ -157,6 +158,42 @@ class StrayFixesTest {
         fix(20, next);
 
         assertThat(events()).filteredOn(event -> event.startsWith("raised")).containsExactly(expected);
+    }
+
+    @Test
+    void shouldTestEachMessageThatCarriesTheJumpAtTheNewPlace() throws Exception {
+        tracker.useRules(RULES.formatted("") + "alarms: {there: {collection: sites, raise: payload.sos}}");
+        fix(10, B);
+        send("bus", 10, B, "{\"sos\": true}");
+        assertThat(events()).isEmpty();
+
+        passUntil(30);
+
+        assertThat(events()).containsExactly("exit site/a 10", "enter site/b 10", "raised site/b 10");
+    }
+
+    @Test
+    void shouldNotLoseTheAlarmOfAJumpThatAMessageWithoutAFixHasOvertaken() throws Exception {
+        tracker.useRules(RULES.formatted("") + "alarms: {there: {collection: sites, raise: payload.sos}}");
+        send("bus", 5, A, "{\"sos\": false}");
+        send("bus", 35, B, "{\"sos\": true}");
+        passUntil(45);
+        tracker.publish("bus", dated(tracker.message("fleet/gps", "{\"sos\": false}"), at(45)));
+
+        passUntil(120);
+
+        assertThat(events()).contains("raised site/b 35");
+    }
+
+    @Test
+    void shouldKeepTheDefaultOfACollectionIfAnotherOneTurnsItOff() throws Exception {
+        String other = "{air: {geofences: {stages: [{categories: [zone]}]}, max-speed: off}, sites:";
+        tracker.useRules(RULES.formatted("").replace("{sites:", other));
+
+        fix(10, B);
+        fix(20, A);
+
+        assertThat(events()).isEmpty();
     }
 
     @ParameterizedTest
@@ -239,8 +276,8 @@ class StrayFixesTest {
             JsonNode json = payload(event);
             Duration time = Duration.between(
                     TrackerDriver.START, Instant.parse(json.get("time").asText()));
-            events.add((json.get("event").asText() + " " + json.path("geofence").asText() + " " + time.toSeconds()
-                            + " " + json.at("/payload/load").asText())
+            events.add((json.get("event").asText() + " " + json.path("geofence").asText() + " " + time.toSeconds() + " "
+                            + json.at("/payload/load").asText())
                     .strip());
         }
         return events;

@@ -36,17 +36,9 @@ public record StrayRule(double maxSpeed) {
     /** No degree of latitude or longitude is longer. */
     private static final double MAX_METERS_PER_DEGREE = 111_700;
 
-    /** Returns the rule for a value of {@code max-speed} in km/h, which can be {@link Detection#UNSET}. */
-    public static StrayRule of(double maxSpeed) {
-        return maxSpeed == Detection.UNSET ? DEFAULT : new StrayRule(maxSpeed);
-    }
-
-    /**
-     * Returns the value of {@code max-speed} for a thing to which two values apply. That is the lower of those that are
-     * not {@link Detection#UNSET}.
-     */
-    public static double combine(double first, double second) {
-        return first == Detection.UNSET ? second : second == Detection.UNSET ? first : Math.min(first, second);
+    /** Returns the rule of a subscription or a collection. */
+    public static StrayRule of(Detection detection) {
+        return detection.maxSpeed() == Detection.UNSET ? DEFAULT : new StrayRule(detection.maxSpeed());
     }
 
     /**
