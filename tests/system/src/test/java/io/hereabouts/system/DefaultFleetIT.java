@@ -90,6 +90,10 @@ class DefaultFleetIT {
     private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     private IndexedFacetDistance borders;
     private ApiClient api;
+
+    /** The text that the guessed rule puts before the name of a device. */
+    private String prefix;
+
     private int strays;
     private int buffers;
 
@@ -115,12 +119,14 @@ class DefaultFleetIT {
             assertThat(strays).isGreaterThan(3 * BUSES);
             assertThat(buffers).isGreaterThan(BUSES);
             // The tracker sorts a buffer until no further part of it has arrived for some seconds.
-            await().pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
-                assertSameEvents(tracks, office);
-                for (Map.Entry<String, List<Fix>> bus : tracks.entrySet()) {
-                    assertSameAnswers(bus.getKey(), bus.getValue());
-                }
-            });
+            await()
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> {
+                        assertSameEvents(tracks, office);
+                        for (Map.Entry<String, List<Fix>> bus : tracks.entrySet()) {
+                            assertSameAnswers(bus.getKey(), bus.getValue());
+                        }
+                    });
         }
     }
 
@@ -151,6 +157,10 @@ class DefaultFleetIT {
             report.run();
             return !office.posts().isEmpty();
         });
+        String entity =
+                JSON.readTree(office.posts().getFirst().body()).path("entity").asText();
+        assertThat(entity).endsWith("/first1");
+        prefix = entity.replace("first1", "");
     }
 
     private static IndexedFacetDistance bordersOf(List<PhysicalEntity> districts) {
@@ -241,7 +251,7 @@ class DefaultFleetIT {
     }
 
     /** Compares how often the webhook has got each event. The times of the events around a buffer rightly differ. */
-    private static void assertSameEvents(Map<String, List<Fix>> tracks, WebhookReceiver office) throws Exception {
+    private void assertSameEvents(Map<String, List<Fix>> tracks, WebhookReceiver office) throws Exception {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
         Set<String> ids = new HashSet<>();
         for (WebhookReceiver.Post post : office.posts()) {
@@ -256,9 +266,9 @@ class DefaultFleetIT {
             }
         }
         tracks.forEach((bus, fixes) -> {
-            Map<String, Integer> clean = counts.getOrDefault("buses/clean" + bus, Map.of());
+            Map<String, Integer> clean = counts.getOrDefault(prefix + "clean" + bus, Map.of());
             assertThat(clean.getOrDefault("raised", 0)).as(bus).isEqualTo(timesTooFast(fixes));
-            assertThat(counts.get("buses/rough" + bus)).as(bus).isNotEmpty().isEqualTo(clean);
+            assertThat(counts.get(prefix + "rough" + bus)).as(bus).isNotEmpty().isEqualTo(clean);
         });
     }
 
@@ -271,8 +281,8 @@ class DefaultFleetIT {
     }
 
     private void assertSameAnswers(String bus, List<Fix> fixes) throws Exception {
-        String clean = encode("buses/clean" + bus, UTF_8);
-        String rough = encode("buses/rough" + bus, UTF_8);
+        String clean = encode(prefix + "clean" + bus, UTF_8);
+        String rough = encode(prefix + "rough" + bus, UTF_8);
         assertThat(visits(rough)).as(bus).isNotEmpty().isEqualTo(visits(clean));
         assertThat(placesAndAlarms(rough)).as(bus).isEqualTo(placesAndAlarms(clean));
         for (String device : List.of(clean, rough)) {
