@@ -138,7 +138,7 @@ public final class SourceCommand extends ConnectorCommand {
         OtherCluster other = input.cluster();
         // A default name would make two installations divide the records of a shared cluster without noticing.
         if (name == null) {
-            name = other == null ? "default" : other.group();
+            name = other == null ? KafkaSourceConfig.DEFAULT_ID : other.group();
         }
         if (name == null) {
             throw new InputException(

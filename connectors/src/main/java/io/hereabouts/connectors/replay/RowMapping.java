@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.model.text.Sha256;
 import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.rules.device.Mapping;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param isJson whether {@code format} is JSON
  * @param isGtfsRealtime whether {@code format} is GTFS Realtime
  * @param keepsPayload whether the mapping has neither {@code each} nor {@code fields}
+ * @param digest a hash of the mapping's text
  */
 public record RowMapping(
         Mapping shared,
@@ -32,7 +34,8 @@ public record RowMapping(
         @Nullable ZoneId zone,
         boolean isJson,
         boolean isGtfsRealtime,
-        boolean keepsPayload) {
+        boolean keepsPayload,
+        String digest) {
 
     /** JSON may be indented with tabs, which YAML does not allow. */
     private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
@@ -57,7 +60,7 @@ public record RowMapping(
             if (!isJson(root)) {
                 root.problem("format", "is only for sources; the format of a file is file.format");
             }
-            return of(root.require("time"), file, keys -> Mapping.read(keys, Set.of()));
+            return of(text, root.require("time"), file, keys -> Mapping.read(keys, Set.of()));
         });
     }
 
@@ -74,7 +77,7 @@ public record RowMapping(
                 root.problem("file.name", "is allowed only for files");
             }
             root.addDefaults("{\"time\": \"kafka.timestamp\"}");
-            return of(root, file, keys -> Mapping.read(keys, Set.of("kafka")));
+            return of(text, root, file, keys -> Mapping.read(keys, Set.of("kafka")));
         });
     }
 
@@ -89,7 +92,7 @@ public record RowMapping(
                 root.problem("file", "is allowed only for files");
             }
             root.addDefaults("{\"retain\": true}");
-            return of(root, FileOptions.read(root), Mapping::readForFeed);
+            return of(text, root, FileOptions.read(root), Mapping::readForFeed);
         });
     }
 
@@ -115,7 +118,8 @@ public record RowMapping(
         return !root.has("format") || root.is("format", "json");
     }
 
-    private static RowMapping of(StrictObject root, FileOptions file, Function<StrictObject, Mapping> shared) {
+    private static RowMapping of(
+            String text, StrictObject root, FileOptions file, Function<StrictObject, Mapping> shared) {
         var mapping = new RowMapping(
                 shared.apply(root.require("entity")),
                 file,
@@ -124,7 +128,8 @@ public record RowMapping(
                 root.parsed("time-zone", TimeFormat::zone).orElse(null),
                 isJson(root),
                 root.is("format", "gtfs-realtime"),
-                !root.has("each") && !root.has("fields"));
+                !root.has("each") && !root.has("fields"),
+                Sha256.shortHex(text));
         root.refuseUnknownKeys();
         return mapping;
     }

@@ -211,6 +211,7 @@ class ConnectIT {
         assertThat(http(sink).status("/health/ready")).isEqualTo(200);
         assertThat(http(source).status("/health/ready")).isEqualTo(200);
         assertFails("is the input of a running source", "sink", "-t", "#", "--to", "bad.in");
+        assertFails("with another mapping", "source", "--from", "bad.in", "--mapping", mapping("other"));
     }
 
     @Test

@@ -56,6 +56,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
     private final SourcePartitions partitions;
     private final TopicFollower follower;
     private final CompletableFuture<String> end = new CompletableFuture<>();
+    private volatile boolean mayShareGroup;
     private long dueNanos = System.nanoTime();
 
     private KafkaSource(
@@ -74,6 +75,8 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         this.progress = new SourceProgress(
                 config.since(), offsets -> reader.consumer().commitSync(offsets, COMMIT_TIMEOUT), System.nanoTime());
         this.partitions = new SourcePartitions(reader.consumer(), config.since(), progress);
+        // Sources that were given one id may differ, as they do while their mapping is changed one by one.
+        this.mayShareGroup = !config.id().equals(KafkaSourceConfig.DEFAULT_ID);
         this.follower = new TopicFollower(reader, this);
     }
 
@@ -104,7 +107,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
             throws InvalidSettingsException {
         String topic = config.topic().name();
         String group = config.topic().cluster() == null ? topics.sourceGroups(topic) + config.id() : config.id();
-        Map<String, Object> consumer = cluster.connection().committedConsumer("hereabouts-source");
+        Map<String, Object> consumer = cluster.connection().committedConsumer(OtherMappings.clientId(config.mapping()));
         consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
         // If a source is killed, its partitions are assigned to the other sources only after this timeout.
         consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
@@ -136,7 +139,9 @@ final class KafkaSource implements Connector, TopicFollower.Task {
     public void poll() throws InterruptedException {
         if (publisher.isIdle()) {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-            partitions.position();
+            if (checkGroup()) {
+                partitions.position();
+            }
             List<ConsumerRecord<byte[], byte[]>> batch = read();
             if (config.rate() > 0) {
                 dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(batch.size()) / config.rate();
@@ -147,6 +152,18 @@ final class KafkaSource implements Connector, TopicFollower.Task {
                 ConsumerLag.of(reader.consumer().metrics(), config.topic().name()) > CATCH_UP_LAG;
         publisher.flush(isCatchingUp).forEach(progress::done);
         progress.commitIfDue(System.nanoTime());
+    }
+
+    /** Returns whether the source may read its partitions. Ends the source if its group has another mapping. */
+    private boolean checkGroup() throws InterruptedException {
+        if (!mayShareGroup && partitions.isAssigned() && !end.isDone()) {
+            mayShareGroup = !OtherMappings.existIn(cluster.connection(), group, config.mapping());
+            if (!mayShareGroup) {
+                end.complete("A source with another mapping is in consumer group " + group + ", so each mapping would"
+                        + " get only a part of the records; stop that source, or give this one its own --id");
+            }
+        }
+        return mayShareGroup;
     }
 
     private List<ConsumerRecord<byte[], byte[]>> read() {
@@ -187,7 +204,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
 
     @Override
     public Optional<String> dead() {
-        return follower.dead();
+        return Optional.ofNullable(end.getNow(null)).or(follower::dead);
     }
 
     @Override
@@ -196,7 +213,7 @@ final class KafkaSource implements Connector, TopicFollower.Task {
         if (!outage.isEmpty()) {
             return outage;
         }
-        return partitions.isAssigned()
+        return partitions.isAssigned() && mayShareGroup
                 ? cluster.problem().stream().toList()
                 : List.of("is joining consumer group " + group);
     }

@@ -35,6 +35,9 @@ public record KafkaSourceConfig(
         @Nullable RegistryClient registry)
         implements ConnectorConfig {
 
+    /** The id of a source to which the user has given none. */
+    public static final String DEFAULT_ID = "default";
+
     @Override
     public String kind() {
         return "source";
