@@ -17,6 +17,7 @@ import io.hereabouts.model.share.Rendezvous;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.WaitingDelivery;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -289,7 +290,8 @@ public final class FanOut {
         }
         String topic = message.publication().getTopic();
         Supplier<WaitingDelivery> delivery = Suppliers.memoize(() -> Waited.toRecord(routed));
-        return events.detect(topic, handles, fix, delivery, isForAll, (client, detection) -> {
+        long source = FixSources.of(message.publication());
+        return events.detect(topic, handles, fix, source, delivery, isForAll, (client, detection) -> {
             if (isNew.test(client) && isInside(client, message)) {
                 matcher.detect(client, message, detection);
             }

@@ -82,8 +82,16 @@ public record Routed(Delivery delivery, RecordRef ref, Message message) {
     @Nullable
     ForgottenEntities forgotten() {
         Publication request = message.publication();
-        if (!TrackerTopics.forgets(request.getTopic()) || ItemRemoval.isIn(request)) {
+        if (!TrackerTopics.forgets(request.getTopic())) {
             return null;
+        }
+        if (ItemRemoval.isIn(request)) {
+            try {
+                return ForgottenEntities.ofItem(message.key(), ItemRemoval.of(request));
+            } catch (UndecodableException e) {
+                // The tracker writes the dead letter.
+                return null;
+            }
         }
         if (message.hasEntity()) {
             return TrackerTopics.isExpiry(request)

@@ -10,6 +10,7 @@ import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.FenceIndex;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.WaitingDelivery;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -355,6 +356,16 @@ final class Detector {
                 }
             });
             copiedUpTo = group.fixes.nextNumber();
+        }
+    }
+
+    /** Notes who has given a fix that was offered, even if the fix is late or waits. */
+    void addSource(String thing, long source) {
+        Track track = find(thing);
+        if (track != null) {
+            // The group also knows the fixes that this detector has skipped.
+            SharedFixes.Entry shared = group.fixes.get(thing);
+            track.addSource(shared != null && shared.sources == FixSources.OTHERS ? FixSources.OTHERS : source);
         }
     }
 

@@ -10,6 +10,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.model.topic.TopicTree;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.WaitingDelivery;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
@@ -143,6 +144,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
      * They include the events of the {@linkplain Detected#waited waiting fixes} that this fix confirms.
      *
      * @param handles identify the neighborhoods and regions that the delivery of the fix has matched
+     * @param source the {@linkplain FixSources#of source} of the fix
      * @param delivery supplies that delivery, if the fix has to wait
      * @param isForAll whether the fix is meant for all sessions that are not catching up. If not, it cannot be recorded
      *     once for all of them, so it is offered to every session that detects {@code cross}.
@@ -153,6 +155,7 @@ public final class Events implements SubscriptionTable.DetectionListener {
             String topic,
             List<Long> handles,
             Fix fix,
+            long source,
             Supplier<WaitingDelivery> delivery,
             boolean isForAll,
             BiConsumer<String, Runnable> sessions) {
@@ -163,9 +166,14 @@ public final class Events implements SubscriptionTable.DetectionListener {
                     if (!detector.detect(offer, detected)) {
                         metrics.lateFix();
                     }
+                    detector.addSource(tracked.thing(), source);
                 });
         byFilter.forEachMatching(topic, group -> {
             group.offer(topic, tracked, handles, delivery, isForAll, detection);
+            SharedFixes.Entry shared = group.fixes.get(tracked.thing());
+            if (shared != null) {
+                shared.addSource(source);
+            }
             evictIfFull();
         });
         return counted(detected);
@@ -233,8 +241,12 @@ public final class Events implements SubscriptionTable.DetectionListener {
         List<Detected> exits = new ArrayList<>();
         for (ThingIndex.State state : entities.statesIn(index)) {
             if (state instanceof Track track && isNew.test(track.detector.log.client)) {
-                track.detector.forget(track.thing, offset, exits);
-            } else if (state instanceof SharedFixes.Entry shared && isForAll) {
+                if (entities.removeSourcesFrom(track)) {
+                    track.detector.forget(track.thing, offset, exits);
+                } else {
+                    track.detector.log.trackChanged(track);
+                }
+            } else if (state instanceof SharedFixes.Entry shared && isForAll && entities.removeSourcesFrom(shared)) {
                 shared.remove();
             }
         }

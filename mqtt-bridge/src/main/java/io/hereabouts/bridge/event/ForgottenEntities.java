@@ -1,11 +1,14 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.mqtt.FixSources;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The entities that one request to forget selects, with their replayed trips. Immutable. */
 public final class ForgottenEntities {
@@ -16,7 +19,11 @@ public final class ForgottenEntities {
     /** The time of the newest fix that is forgotten. */
     private final long until;
 
-    private ForgottenEntities(Function<Set<String>, Stream<String>> ids, long until) {
+    /** The item that a feed has removed; null if the entities are forgotten whoever has published about them. */
+    private final @Nullable ItemRemoval item;
+
+    private ForgottenEntities(Function<Set<String>, Stream<String>> ids, long until, @Nullable ItemRemoval item) {
+        this.item = item;
         this.until = until;
         this.ids = ids;
     }
@@ -32,7 +39,12 @@ public final class ForgottenEntities {
      * @param time the time of the expiry, in milliseconds since 1970
      */
     public static ForgottenEntities expired(String entity, long time) {
-        return new ForgottenEntities(things -> Stream.of(entity), time);
+        return new ForgottenEntities(things -> Stream.of(entity), time, null);
+    }
+
+    /** Selects an entity where only the items of feeds have given its fixes, and this item was the last of them. */
+    public static ForgottenEntities ofItem(String entity, ItemRemoval item) {
+        return new ForgottenEntities(things -> Stream.of(entity), Long.MAX_VALUE, item);
     }
 
     /**
@@ -50,7 +62,14 @@ public final class ForgottenEntities {
                                 Partitions.partitionOf(id.getBytes(StandardCharsets.UTF_8), partitions) == partition)
                         .sorted()
                         .distinct(),
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                null);
+    }
+
+    /** Takes the forgotten sources of fixes out of one of the {@link #statesIn}, and returns whether it must end. */
+    boolean removeSourcesFrom(ThingIndex.State state) {
+        state.sources = item == null ? FixSources.NONE : FixSources.without(state.sources, item);
+        return state.sources == FixSources.NONE && (item == null || item.last());
     }
 
     List<ThingIndex.State> statesIn(ThingIndex index) {

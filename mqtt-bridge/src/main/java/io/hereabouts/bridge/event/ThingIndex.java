@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.event;
 
 import io.hereabouts.model.event.LastFix;
+import io.hereabouts.schemas.mqtt.FixSources;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,12 +22,20 @@ final class ThingIndex {
     abstract static class State {
         final String thing;
         LastFix last;
+
+        /** Who has given the fixes, as {@link FixSources} encodes it. */
+        long sources = FixSources.NONE;
+
         private @Nullable State previous;
         private @Nullable State next;
 
         State(String thing, LastFix last) {
             this.thing = thing;
             this.last = last;
+        }
+
+        void addSource(long source) {
+            sources = FixSources.with(sources, source);
         }
     }
 

@@ -10,6 +10,7 @@ import io.hereabouts.schemas.avro.StoredTrack;
 import io.hereabouts.schemas.avro.StoredVisit;
 import io.hereabouts.schemas.avro.TrackPage;
 import io.hereabouts.schemas.avro.WaitingDelivery;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -270,7 +271,7 @@ final class TrackLog {
                     visits,
                     track.topic,
                     withJumps && track.waiting != null ? track.waiting.stored : null,
-                    /* fixSources= */ 0L));
+                    track.sources));
             bytes += track.bytes();
         }
         return Framing.encode(new TrackPage(List.copyOf(names.keySet()), stored));
@@ -306,7 +307,11 @@ final class TrackLog {
             var last = new LastFix(stored.getLon(), stored.getLat(), stored.getTime());
             StoredJump jump = stored.getWaiting();
             Jump next = jump != null && Location.isValid(jump.getLon(), jump.getLat()) ? new Jump(jump) : null;
-            detector.update(stored.getThing(), last, visits, stored.getTopic(), /* isShared= */ false, next);
+            Track track =
+                    detector.update(stored.getThing(), last, visits, stored.getTopic(), /* isShared= */ false, next);
+            // Version 4.2.0 did not store who has given the fixes of a visit.
+            boolean isUnknown = stored.getFixSources() == FixSources.NONE && !visits.isEmpty();
+            track.sources = isUnknown ? FixSources.OTHERS : stored.getFixSources();
         }
     }
 

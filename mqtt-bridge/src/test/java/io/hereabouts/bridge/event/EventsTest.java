@@ -15,11 +15,15 @@ import io.hereabouts.model.geofence.Region;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.StoredEvents;
 import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.FixSources;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.ConstraintParser;
@@ -58,6 +62,7 @@ class EventsTest {
     private Events events = events(Events.MAX_BYTES);
     private long appendedAt = Long.MAX_VALUE / 2;
     private long offset;
+    private long source = FixSources.OTHERS;
 
     /** Most tests move their things in jumps. */
     private boolean allowsJumps = true;
@@ -365,6 +370,44 @@ class EventsTest {
     }
 
     @Test
+    void shouldEndAVisitWithTheLastItemThatHasGivenAFix() throws Exception {
+        fence("a", 0, 100, "exit");
+        listed("route/1", 1);
+        listed("route/2", 2);
+        assertThat(removeItem("route/1", /* isLast= */ false)).isEmpty();
+        listed("other", 3);
+        restart(events.encode("c").orElseThrow());
+
+        assertThat(removeItem("other", /* isLast= */ true)).isEmpty();
+        assertThat(removeItem("route/2", /* isLast= */ true)).containsExactly("exit a bus t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 400})
+    void shouldKeepTheVisitOfARemovedItemWhoseDeviceHasGivenAFix(double east) throws Exception {
+        fence("a", 0, 100, "exit");
+        fix(east, 0);
+        listed("route/1", 30);
+        restart(events.encode("c").orElseThrow());
+
+        assertThat(removeItem("route/1", /* isLast= */ true)).isEmpty();
+        assertThat(fix(200, 60)).containsExactly("exit a");
+    }
+
+    /** Applies the fix of a feed's item. */
+    private void listed(String topic, long time) {
+        source = FixSources.of(PublicationSink.command("source", topic, "{}")
+                .setUserProperties(List.of(FeedMark.CHANGE.toProperty()))
+                .build());
+        fix(0, time);
+        source = FixSources.OTHERS;
+    }
+
+    private List<String> removeItem(String topic, boolean isLast) {
+        return forget(ForgottenEntities.ofItem("bus", new ItemRemoval(topic, null, 0, isLast)));
+    }
+
+    @Test
     void shouldIgnoreAnExpiryFromBeforeTheLastFix() {
         fence("a", 0, 100, "exit");
         fix(0, 10);
@@ -581,7 +624,7 @@ class EventsTest {
     private List<String> detect(Fix fix) {
         var delivery = new WaitingDelivery("deliveries", 0, fix.offset(), 0L, 0, fix.thing(), ByteBuffer.allocate(0));
         List<Long> handles = List.of(Region.EARTH.id().handle());
-        return describe(events.detect("t", handles, fix, () -> delivery, true, (client, work) -> work.run()));
+        return describe(events.detect("t", handles, fix, source, () -> delivery, true, (client, work) -> work.run()));
     }
 
     private static List<String> describe(List<Detected> detected) {

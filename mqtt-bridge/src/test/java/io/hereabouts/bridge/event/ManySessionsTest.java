@@ -15,6 +15,7 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.WaitingDelivery;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
@@ -291,12 +292,13 @@ class ManySessionsTest {
     }
 
     private List<Detected> detect(Events edge, Fix fix, boolean isForAll, Predicate<String> isNew) {
-        return edge.detect("t", HANDLES, fix, WaitingDelivery::new, isForAll, (client, detection) -> {
-            concerned++;
-            if (isNew.test(client)) {
-                detection.run();
-            }
-        });
+        return edge.detect(
+                "t", HANDLES, fix, FixSources.OTHERS, WaitingDelivery::new, isForAll, (client, detection) -> {
+                    concerned++;
+                    if (isNew.test(client)) {
+                        detection.run();
+                    }
+                });
     }
 
     private static Location at(double east, double north) {

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request of a feed's source to remove the values of an item from the entity in the Kafka key. It is the JSON
- * payload of a {@link TrackerTopics#FORGET} from {@link #PUBLISHER}. Only the tracker knows whether others have
- * published about the entity, so all other processes ignore the request, and act on the tracker's reports:
+ * payload of a {@link TrackerTopics#FORGET} from {@link #PUBLISHER}. An edge ends the entity's visits if only items
+ * have given its fixes ({@link FixSources}). Only the tracker knows whether others have published about the entity at
+ * all, so the other processes ignore the request, and act on the tracker's reports:
  *
  * <ul>
  *   <li>If nothing is left of the entity, the tracker deletes it, and reports an {@linkplain TrackerTopics#isExpiry

@@ -241,9 +241,25 @@ class FeedSourceIT {
 
         eventually(() -> {
             assertThat(values("road/", JsonNode::toString)).isEqualTo(Map.of("road/2", "{\"icy\":true}"));
-            assertThat(inspector.payloads()).last(STRING).contains("\"entity\":\"road/1\"", "removed");
+            assertThat(inspector.payloads())
+                    .filteredOn(each -> each.contains("removed"))
+                    .as("the exits, because only the feed has given positions")
+                    .hasSize(2);
         });
-        assertThat(inspector.received()).as("two enters and one exit").hasSize(3);
+    }
+
+    @Test
+    void shouldReportTheExitOfARemovedItemWithoutATracker() throws Exception {
+        int port = cluster.startStack(List.of()).mqttPort();
+        MqttTestClient warden = cluster.add(MqttTestClient.connected(port, "warden"));
+        warden.subscribe("readings/#", AT_LEAST_ONCE, "geofence", "CIRCLE (8.6 49.4, 100)", "detect", "exit");
+        server.serve(scooters("a", 2));
+        source().awaitReady();
+
+        server.serve(scooters("a", 1));
+
+        eventually(() ->
+                assertThat(warden.payloads()).singleElement(STRING).contains("\"entity\":\"bike/a1\"", "removed"));
     }
 
     @Test
