@@ -57,9 +57,10 @@ final class Forgetting {
         TrackedEntity stored = store.getIfReadable(entity);
         if (stored != null) {
             EntityTrack track = tracks.load(entity, stored.getOwner(), stored);
-            if (track.removeItem(item, request.appendedAt())) {
+            if (track.removeItem(item, request)) {
                 tracks.save(entity, stored, track);
-                if (item.last()) {
+                // The history ends the fix of an item with its report, so a fix that stays must not be reported.
+                if (track.hasSourceForFix()) {
                     output.itemRemoval(entity, request.publication(), request.appendedAt());
                 }
                 return Outcome.APPLIED;

@@ -26,6 +26,10 @@ final class RecordedState {
     private final List<StateAlarm> alarms = new ArrayList<>(0);
     private Values values = Values.NONE;
     private @Nullable StateFix fix;
+
+    /** The newest fix of a removed item. As in the latest state, it counts only if somebody else has given a fix. */
+    private @Nullable StateFix fixOfRemoved;
+
     private long lastHeard;
 
     RecordedState(boolean isReplayed) {
@@ -33,7 +37,8 @@ final class RecordedState {
     }
 
     void addMessage(String topic, ByteBuffer payload, @Nullable Location location, Measured measured) {
-        addWithoutValues(location, measured);
+        lastHeard = Math.max(lastHeard, measured.arrival());
+        fix = newer(fix, location, measured);
         StatePayload before = values.on(topic);
         if (!TrackerTopics.isAggregate(topic)) {
             values = values.after(topic, payload, measured);
@@ -42,12 +47,20 @@ final class RecordedState {
         }
     }
 
-    /** Adds a message whose values have been removed. */
+    /** Adds a message of an item that its feed has removed. */
     void addWithoutValues(@Nullable Location location, Measured measured) {
         lastHeard = Math.max(lastHeard, measured.arrival());
-        if (location != null && (fix == null || fix.getTime() <= measured.time())) {
-            fix = new StateFix(location.lon(), location.lat(), /* accuracy= */ 0f, measured.time());
-        }
+        fixOfRemoved = newer(fixOfRemoved, location, measured);
+    }
+
+    private static @Nullable StateFix newer(@Nullable StateFix known, @Nullable Location location, Measured measured) {
+        return location != null && (known == null || known.getTime() <= measured.time())
+                ? new StateFix(location.lon(), location.lat(), /* accuracy= */ 0f, measured.time())
+                : known;
+    }
+
+    private @Nullable StateFix lastFix() {
+        return fix != null && fixOfRemoved != null && fixOfRemoved.getTime() >= fix.getTime() ? fixOfRemoved : fix;
     }
 
     void addVisit(StateGeofence visit) {
@@ -72,7 +85,7 @@ final class RecordedState {
 
     /** Returns the time from which the age of the entity counts, in epoch milliseconds. */
     long eventTime() {
-        return Measured.ofEntity(fix, currentValues(), lastHeard).time();
+        return Measured.ofEntity(lastFix(), currentValues(), lastHeard).time();
     }
 
     /** An empty result says that the aggregate has ended. */
@@ -85,6 +98,6 @@ final class RecordedState {
     }
 
     EntityState toRecord() {
-        return new EntityState(lastHeard, fix, isReplayed, currentValues().payloads(), geofences, silent, alarms);
+        return new EntityState(lastHeard, lastFix(), isReplayed, currentValues().payloads(), geofences, silent, alarms);
     }
 }

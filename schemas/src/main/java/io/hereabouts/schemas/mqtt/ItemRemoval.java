@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If nothing is left of the entity, the tracker deletes it, and reports an {@linkplain TrackerTopics#isExpiry
  *       expiry}.
- *   <li>If the entity outlives its last item, the tracker copies the request to the Kafka topic {@code events} for the
+ *   <li>If the entity outlives the item, the tracker copies the request to the Kafka topic {@code events} for the
  *       recorder. The event time of the copy is the time at which Kafka stored the request.
  * </ul>
  *

@@ -93,6 +93,18 @@ public record Values(List<StatePayload> payloads) {
         return hasNewer ? this : onTopics(other -> !other.equals(topic));
     }
 
+    /** Returns the names of the fields that have a value on a topic name. */
+    public List<String> fieldsOn(String topic) {
+        StatePayload stored = on(topic);
+        ObjectValue object = stored == null ? null : ObjectValue.of(stored);
+        return object == null
+                ? List.of()
+                : object.fields().stream()
+                        .filter(field -> field.json() != null)
+                        .map(Field::name)
+                        .toList();
+    }
+
     /** Returns whether a payload is an object that has had fields, and all of them have been removed. */
     public static boolean hasOnlyRemovedFields(StatePayload stored) {
         ObjectValue object = stored.getFieldTimes().isEmpty() ? null : ObjectValue.of(stored);

@@ -185,6 +185,39 @@ class SharedEntitiesSimulationTest {
     }
 
     @Test
+    void shouldRemoveAPositionThatOnlyFeedsHaveGiven() throws Exception {
+        SourceWithoutKafka other = source("operator", "seats");
+        tracker.publish(BUS, tracker.message("fleet/7", json("{'fuel': 50}")));
+        poll(feed, "{'route': 2, 'lon': 8.5, 'lat': 49.5, 'delay': 0}");
+        poll(feed, LISTED);
+        poll(other, "{'route': 1, 'lon': 8.5, 'lat': 49.5, 'seats': 30}");
+
+        omit(other);
+        assertThat(state()).containsExactly("8.5 {delay=60, fuel=50} []");
+        omit(feed);
+        pass(200);
+
+        assertThat(state()).containsExactly("0.0 {fuel=50} []");
+        assertThat(events).containsExactly("enter depots", "exit depots removed");
+
+        poll(feed, LISTED);
+        assertThat(state()).containsExactly("8.5 {delay=60, fuel=50} []");
+    }
+
+    @Test
+    void shouldKeepTheAlarmThatTheBusHasRaisedOnTheTopicNameOfItsItem() throws Exception {
+        tracker.useRules(RULES.replace("fleet/#", "feed/#"));
+        send("feed/1", "{'fuel': 5}");
+        poll(feed, LISTED.replace("60", "600"));
+        events.clear();
+
+        omit(feed);
+
+        assertThat(state()).containsExactly("8.5 {fuel=5} [empty]");
+        assertThat(events).containsExactly("cleared delayed no-value");
+    }
+
+    @Test
     void shouldKeepAFieldOfTheItemThatTheBusHasSetSince() throws Exception {
         poll(feed, LISTED);
         pass(60);

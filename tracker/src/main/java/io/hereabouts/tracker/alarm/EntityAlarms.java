@@ -82,6 +82,14 @@ public final class EntityAlarms {
         return new EntityAlarms(this, rule -> rule.readsPlace() == readsPlace);
     }
 
+    /** Like {@link #selectByPlace}, but for the rules that have a raised or pending live alarm. */
+    public EntityAlarms selectOpen() {
+        return new EntityAlarms(this, rule -> {
+            AlarmTrack track = tracks.get(rule.name());
+            return track != null && !track.getAlarms().isEmpty();
+        });
+    }
+
     /** Clears the alarms whose visits have just ended without a message, for the given reason. */
     public void reconcile(String reason) {
         changeAll((rule, open) -> open.closeObsolete(rule, reason, null));

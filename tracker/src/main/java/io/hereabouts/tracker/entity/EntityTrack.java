@@ -11,12 +11,14 @@ import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.alarm.LiveAlarms;
 import io.hereabouts.tracker.alarm.Whereabouts;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
@@ -32,6 +34,7 @@ import io.hereabouts.tracker.rules.PendingRules;
 import io.hereabouts.tracker.rules.ResolvedRules;
 import io.hereabouts.tracker.silence.SilenceTimers;
 import io.hereabouts.tracker.time.Uptime;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,6 +69,7 @@ public final class EntityTrack {
     private boolean areContributionsCurrent;
     private long lastHeard;
     private boolean hasOwnPosition;
+    private long fixSources;
     private boolean changed;
 
     /**
@@ -86,6 +90,7 @@ public final class EntityTrack {
         this.owner = owner;
         this.lastHeard = stored == null ? NOT_HEARD : stored.getLastHeard();
         this.hasOwnPosition = stored != null && stored.getHasOwnPosition();
+        this.fixSources = stored == null || stored.getFix() == null ? FixSources.NONE : stored.getFixSources();
         this.budget = new StateBudget(stored);
         this.where = whereabouts(entity, stored, resolved, pending, now);
         RuleSet document = resolved.geofences().document();
@@ -165,6 +170,9 @@ public final class EntityTrack {
         }
         boolean isFirst = !isHeard();
         hasOwnPosition |= report.isLive() && report.isOwnFix();
+        if (report.isLive() && report.fix() != null) {
+            fixSources = FixSources.with(fixSources, FixSources.of(report.publication()));
+        }
         if (report.isLive() || report.isResult() || !silence.hasOwnLiveMessages()) {
             lastHeard = Math.max(lastHeard, report.appendedAt());
         }
@@ -186,15 +194,16 @@ public final class EntityTrack {
     }
 
     /**
-     * Removes the values of a feed's item, and the alarms and silences that depend on them. The position stays, because
-     * the last fix is still the best that is known. So do the visits of the collections that follow other topic names.
+     * Removes the values of a feed's item, and the alarms and silences that depend on them. If anybody else has given a
+     * fix, the last fix stays, because it is still the best that is known. So do the visits of the collections that
+     * follow other topic names.
      *
-     * @param appendedAt when Kafka stored the request
      * @return false if the entity has ended with the item. The caller must then discard this working copy.
      */
-    public boolean removeItem(ItemRemoval item, long appendedAt) {
+    public boolean removeItem(ItemRemoval item, Report request) {
         changed = true;
-        values.remove(item);
+        ByteBuffer lostFields = values.remove(item);
+        fixSources = FixSources.without(fixSources, item);
         if (item.last() && !values.hasOwnLiveValues()) {
             return false;
         }
@@ -204,18 +213,39 @@ public final class EntityTrack {
         if (item.last()) {
             // After a change of the item's topic name, its alarms and visits go on.
             late.endUploadEarly();
-            alarms.removeTopics(item.topic()::equals);
-            List<String> remaining = values.live().payloads().stream()
-                    .map(StatePayload::getTopic)
-                    .toList();
-            if (!remaining.contains(item.topic())) {
-                live.waiting().endTopic(item.topic());
-                where.live().endTopic(item.topic(), remaining);
-                alarms.reconcile(TrackerEvent.REMOVED);
+            if (values.live().on(item.topic()) == null) {
+                endTopic(item.topic());
+            } else {
+                // Somebody else uses the topic name too, so only the alarms end that need the lost values.
+                Report loss = request.asWill(item.topic(), lostFields);
+                new LiveAlarms(alarms.selectOpen())
+                        .apply(new MessageContent(loss, where::properties, values::live), /* isLatestFix= */ false);
             }
+            if (fixSources == FixSources.NONE) {
+                live.waiting().endTopic(item.topic());
+                where.live().removeFix();
+                hasOwnPosition = false;
+            }
+            alarms.reconcile(TrackerEvent.REMOVED);
         }
-        live.testState(Math.max(appendedAt, lastHeard));
+        live.testState(Math.max(request.appendedAt(), lastHeard));
         return true;
+    }
+
+    /** Returns whether the entity has no fix, or somebody who has given a fix still publishes about the entity. */
+    public boolean hasSourceForFix() {
+        return where.live().fix() == null || fixSources != FixSources.NONE;
+    }
+
+    private void endTopic(String topic) {
+        alarms.removeTopics(topic::equals);
+        live.waiting().endTopic(topic);
+        where.live()
+                .endTopic(
+                        topic,
+                        values.live().payloads().stream()
+                                .map(StatePayload::getTopic)
+                                .toList());
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
@@ -377,14 +407,14 @@ public final class EntityTrack {
                 silence.liveTopics(),
                 where.replayed().toRecords(),
                 alarms.toRecords(),
-                where.late().toRecords(),
+                where.live().fix() == null ? List.of() : where.late().toRecords(),
                 contributions.toStored(),
                 values.replayed().payloads(),
                 late.toRecords(),
                 hasOwnPosition,
                 live.waiting().toRecord(),
                 replayed.waiting().toRecord(),
-                /* fixSources= */ -1L);
+                fixSources);
     }
 
     /**

@@ -1,14 +1,17 @@
 package io.hereabouts.tracker.entity;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.message.Report;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -73,10 +76,16 @@ final class EntityValues {
         }
     }
 
-    void remove(ItemRemoval item) {
+    /** Removes the values of an item. Returns a JSON object that has {@code null} for each field that is gone. */
+    ByteBuffer remove(ItemRemoval item) {
         List<String> fields = item.fields();
+        List<String> before = live.fieldsOn(item.topic());
         live = live.withoutFields(
                 item.topic(), fields == null ? name -> true : new HashSet<>(fields)::contains, item.until());
+        ObjectNode lost = JsonMappers.PLAIN.createObjectNode();
+        before.forEach(lost::putNull);
+        return StandardCharsets.UTF_8.encode(
+                lost.remove(live.fieldsOn(item.topic())).toString());
     }
 
     /** Returns whether anything is left of the entity's live messages. The results of aggregates do not count. */

@@ -7,6 +7,7 @@ import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
+import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -230,7 +231,12 @@ public final class MovingEntities {
             collections.forEach(collection -> collection.forgetUnlessMoved(report.entity(), deletedAt, time));
             return false;
         }
-        if (report.isForgetRequest() && !ItemRemoval.isIn(report.publication())) {
+        if (ItemRemoval.isIn(report.publication())) {
+            ItemRemoval item = ItemRemoval.of(report.publication());
+            collections.forEach(collection -> collection.removeItem(report.entity(), item, time));
+            return false;
+        }
+        if (report.isForgetRequest()) {
             collections.forEach(collection -> collection.forget(report.entity(), time));
             return false;
         }
@@ -239,8 +245,9 @@ public final class MovingEntities {
             return false;
         }
         for (MovingGeofences collection : collections) {
-            if (collection.includes(report.entity()) && collection.move(fix, report.sender(), time)) {
-                positions++;
+            if (collection.includes(report.entity())) {
+                positions += collection.move(fix, report.sender(), time) ? 1 : 0;
+                collection.addSource(report.entity(), FixSources.of(report.publication()));
             }
         }
         if (positions > limits.positions()) {

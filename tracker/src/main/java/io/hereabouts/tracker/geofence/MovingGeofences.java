@@ -9,6 +9,8 @@ import io.hereabouts.model.geofence.PackedFenceIndex;
 import io.hereabouts.model.geometry.NearBoxes;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.Distance;
+import io.hereabouts.schemas.mqtt.FixSources;
+import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.tracker.geofence.Trail.Position;
 import io.hereabouts.tracker.time.ClockSetBack;
 import io.hereabouts.tracker.time.Uptime;
@@ -197,9 +199,29 @@ public final class MovingGeofences {
     void forget(String entity, long appendedAt) {
         Trail trail = trails.get(entity);
         if (trail != null && !trail.last().isForgotten()) {
+            trail.sources = FixSources.NONE;
             trail.setWaiting(null);
             var _ = trail.add(Position.forgotten(appendedAt));
             entities.onForgotten(appendedAt);
+        }
+    }
+
+    /** Notes the {@linkplain FixSources#of source} of the fix that was just passed to {@link #move}. */
+    void addSource(String entity, long source) {
+        Trail trail = trails.get(entity);
+        if (trail != null) {
+            trail.sources = FixSources.with(trail.sources, source);
+        }
+    }
+
+    /** Ends the geofence of an entity with the last item that has given its positions. */
+    void removeItem(String entity, ItemRemoval item, long appendedAt) {
+        Trail trail = trails.get(entity);
+        if (trail != null) {
+            trail.sources = FixSources.without(trail.sources, item);
+            if (item.last() && trail.sources == FixSources.NONE) {
+                forget(entity, appendedAt);
+            }
         }
     }
 

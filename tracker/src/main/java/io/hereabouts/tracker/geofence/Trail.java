@@ -3,6 +3,7 @@ package io.hereabouts.tracker.geofence;
 import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.ops.HeapSizes;
+import io.hereabouts.schemas.mqtt.FixSources;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,9 @@ final class Trail {
     private final String entity;
     private final String owner;
     private final List<Position> positions = new ArrayList<>(2);
+
+    /** Who has given the positions, as {@link FixSources} encodes it. Only the thread that adds positions uses it. */
+    long sources = FixSources.NONE;
 
     /** A later position that could be a stray fix. It counts from the end of its wait, which is its {@code since}. */
     private @Nullable Position waiting;

@@ -91,6 +91,15 @@ public final class Trip {
         }
     }
 
+    /** Ends all visits, and leaves the entity without a fix. */
+    public void removeFix() {
+        exitAll();
+        tracks.clear();
+        fix = null;
+        fixTopic = null;
+        changed = true;
+    }
+
     /**
      * Ends the visits of the collections that have followed the entity only on a topic name that has ended.
      *

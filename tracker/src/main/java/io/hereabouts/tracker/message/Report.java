@@ -15,6 +15,7 @@ import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,23 @@ public record Report(
                 && !topic().startsWith(TrackerTopics.DOCTOR)
                 && publication().getGeofence() == null
                 && !reading.onlyClears(isWill);
+    }
+
+    /** Returns another message at the arrival of this one. As a will, it is never late, and has no location. */
+    public Report asWill(String topic, ByteBuffer payload) {
+        Publication will = Publication.newBuilder(publication())
+                .setTopic(topic)
+                .setPayload(payload)
+                .build();
+        return new Report(
+                entity,
+                sender,
+                new Reading(will, appendedAt, /* hasDeviceTime= */ false, /* isLive= */ true),
+                null,
+                /* isOwnFix= */ false,
+                appendedAt,
+                /* isWill= */ true,
+                /* isForAlarms= */ true);
     }
 
     /** Returns this report without the parts that can make an entity's state too large. */

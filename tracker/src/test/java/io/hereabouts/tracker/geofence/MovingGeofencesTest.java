@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.TrackerDriver;
@@ -646,6 +647,22 @@ class MovingGeofencesTest {
                     truck, tracker.message(TrackerTopics.FORGET, removal).setPublisher(ItemRemoval.PUBLISHER));
         }
         assertThat(events()).isEmpty();
+        run(3);
+
+        assertThat(events()).containsExactly("worker/7 exit truck/1 - removed");
+    }
+
+    @Test
+    void shouldEndAGeofenceWithTheItemThatHasGivenAllItsPositions() throws Exception {
+        tracker.publish("truck/1", tracker.message("own/1", "{\"fuel\": 50}"));
+        tracker.publish("truck/1", fixAt(0).setEdge("").setUserProperties(List.of(FeedMark.CHANGE.toProperty())));
+        run(1);
+        move("worker/7", 30);
+        assertThat(events()).hasSize(1);
+
+        String removal = new ItemRemoval("fleet/gps", List.of(), tracker.now(), /* last= */ true).toJson();
+        tracker.publish(
+                "truck/1", tracker.message(TrackerTopics.FORGET, removal).setPublisher(ItemRemoval.PUBLISHER));
         run(3);
 
         assertThat(events()).containsExactly("worker/7 exit truck/1 - removed");
