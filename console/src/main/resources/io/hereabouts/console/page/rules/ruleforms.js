@@ -180,7 +180,8 @@ const COLLECTION_DETAILS = [
         name: 'max-speed',
         label: 'Highest possible speed, in km/h',
         type: 'number',
-        hint: 'A fix that implies a higher speed counts only if the next fix confirms it.',
+        placeholder: '300',
+        hint: 'A faster jump of over 500 m waits for the next fix. Enter off to let no fix wait.',
         isRare: true,
     },
 ];
