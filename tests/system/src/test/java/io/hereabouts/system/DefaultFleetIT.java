@@ -65,7 +65,6 @@ class DefaultFleetIT {
     private static final String RULES = """
             {'collections': {'districts': {'geofences': {'stages': [{'categories': ['district']}]}}},
              'alarms': {'fast': {'raise': 'payload.speed > 15'}},
-             'history': {'buses': {'topic': 'buses/#'}},
              'webhooks': {'office': {'events': '#', 'url': '%s'}}}
             """;
 
@@ -119,14 +118,12 @@ class DefaultFleetIT {
             assertThat(strays).isGreaterThan(3 * BUSES);
             assertThat(buffers).isGreaterThan(BUSES);
             // The tracker sorts a buffer until no further part of it has arrived for some seconds.
-            await()
-                    .pollInterval(Duration.ofSeconds(2))
-                    .untilAsserted(() -> {
-                        assertSameEvents(tracks, office);
-                        for (Map.Entry<String, List<Fix>> bus : tracks.entrySet()) {
-                            assertSameAnswers(bus.getKey(), bus.getValue());
-                        }
-                    });
+            await().pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+                assertSameEvents(tracks, office);
+                for (Map.Entry<String, List<Fix>> bus : tracks.entrySet()) {
+                    assertSameAnswers(bus.getKey(), bus.getValue());
+                }
+            });
         }
     }
 
