@@ -169,22 +169,29 @@ public final class QueryParser {
     }
 
     /**
-     * Returns the geometry or else the position of the entity of a geofence, and records a warning if it has neither.
+     * Returns the geometry or the position around which a geofence lies, and warns if there is neither.
      * Without the permission {@code read-world}, only the position counts, so that the answer reveals no geometry.
      */
     private Optional<Geometry> placeOf(Geofence.AroundEntity around)
             throws UnresolvableException, WorldUnavailableException {
         boolean readsWorld = caller.may(Permission.READ_WORLD);
         Optional<PhysicalEntity> entity = readsWorld ? world.entity(around.entity()) : Optional.empty();
-        if (entity.filter(PhysicalEntity::hasGeometry).isPresent()) {
-            return entity.map(PhysicalEntity::geometry);
+        Optional<Geometry> fixed = entity.filter(PhysicalEntity::hasGeometry).map(PhysicalEntity::geometry);
+        if (fixed.isPresent() && !(Geofence.AroundEntity.yieldsToPosition(fixed.get()) && mayFollow(around.entity()))) {
+            return fixed;
         }
         Optional<Location> position = positions.of(around.entity());
-        if (position.isEmpty()) {
+        if (position.isEmpty() && fixed.isEmpty()) {
             positionWarnings.add("within: entity '" + around.entity() + "' has no recent position"
                     + (readsWorld ? "" : ", and using its geometry needs the permission " + Permission.READ_WORLD));
         }
-        return position.map(Location::point);
+        return position.map(Location::point).or(() -> fixed);
+    }
+
+    /** Returns whether the caller may know where an entity is at the time that the request asks for. */
+    private boolean mayFollow(EntityId entity) {
+        return caller.state().contains(entity.value())
+                && (!parameters.containsKey("at") || caller.history().contains(entity.value()));
     }
 
     private Area area(Geofence geofence, @Nullable Location origin) throws WorldUnavailableException {

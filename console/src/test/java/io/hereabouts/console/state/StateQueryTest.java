@@ -160,6 +160,7 @@ class StateQueryTest {
         assertThat(ids("within=AROUND (bus/1, 332)")).containsExactly("park/1", "road/1", "van/1");
         assertThat(ids("within=AROUND (road/1, 56)")).containsExactly("park/1", "road/1");
         assertThat(ids("within=AROUND (bus/2, 1e8)")).isEmpty();
+        assertThat(ids("within=AROUND (van/1, 10)")).containsExactly("park/1", "van/1");
         assertThat(ids("limit=2")).containsExactly("nowhere/1", "park/1", "road/1", "van/1");
 
         world.apply(ChangeSet.upsert(List.of(entity("nowhere/1", "gate", "POINT (0.5 0.0011)"))));

@@ -118,6 +118,7 @@ final class DecisionBuilder {
         n.worldVersion = filter.worldVersion();
         n.footprint = filter.footprint();
         n.positions = filter.positions();
+        n.fallback = filter.fallback();
         n.total = filter.total();
         n.unknown = filter.unknown();
         n.warning = filter.warning();

@@ -80,6 +80,10 @@ final class Neighborhood {
     /** The {@linkplain SpatialFilter#positions positions} of moving entities from which the slices were resolved. */
     Map<EntityId, Optional<Location>> positions = Map.of();
 
+    /** The {@linkplain SpatialFilter#fallback point} of a geofence whose entity has no recent position, or null. */
+    @Nullable
+    Location fallback;
+
     /** The time when the running resolution left the refresh queue; empty if a request has started it. */
     OptionalLong refreshedAt = OptionalLong.empty();
 

@@ -87,7 +87,8 @@ final class PositionChecks {
                 refreshes.add(n.id);
                 return;
             }
-            builder.install(n, SpatialFilter.around(around, positions.apply(around.entity()), n.worldVersion));
+            Optional<Location> position = positions.apply(around.entity());
+            builder.install(n, SpatialFilter.around(around, position, n.fallback, n.worldVersion));
         }
         checks.put(n.id, now + CHECK_MILLIS);
     }

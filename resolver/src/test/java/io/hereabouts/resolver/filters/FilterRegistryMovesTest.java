@@ -16,6 +16,7 @@ import io.hereabouts.schemas.descriptor.MovingReferences;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
+import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.filter.FilterBuilder;
 import io.hereabouts.world.memory.InMemoryWorld;
@@ -98,6 +99,33 @@ class FilterRegistryMovesTest {
 
         registry.leave(interest, new InputOffset(0, 9), now);
         assertThat(registry.unsent(recipient).statuses()).isEmpty();
+    }
+
+    @Test
+    void shouldFollowAnEntityThatWasImportedWithAPointAndStayWhereItHasParked() throws Exception {
+        put("van/1", AT_GATE.point());
+        Reply reply = join("AROUND (van/1, 500)");
+        assertThat(AreaCodec.read(Objects.requireNonNull(reply.area()))).isEqualTo(new Circle(AT_GATE, 500));
+        assertThat(reply.warning()).isEmpty();
+
+        positions.put("van/1", AWAY);
+        pass(1_000);
+        assertThat(AreaCodec.read(Objects.requireNonNull(status().area()))).isEqualTo(new Circle(AWAY, 500));
+        assertThat(status().warning()).isEmpty();
+
+        positions.clear();
+        pass(1_000);
+        assertThat(AreaCodec.read(Objects.requireNonNull(status().area()))).isEqualTo(new Circle(AWAY, 500));
+        assertThat(status().warning()).isEmpty();
+    }
+
+    @Test
+    void shouldNotRefuseAGeofenceAroundAPointWhileThePositionsAreLoading() throws Exception {
+        var filter = filters.build("AROUND (gate/1, 500)", UnknownReferences.REFUSE, entity -> {
+            throw UnresolvableException.positionsUnavailable();
+        });
+
+        assertThat(AreaCodec.read(Objects.requireNonNull(filter.area()))).isEqualTo(new Circle(AT_GATE, 500));
     }
 
     @Test

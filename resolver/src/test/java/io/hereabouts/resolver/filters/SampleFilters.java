@@ -62,7 +62,8 @@ final class SampleFilters {
                 filter.footprint(),
                 Map.of(),
                 filter.warning(),
-                null);
+                /* area= */ null,
+                /* fallback= */ null);
     }
 
     static ActivationRequest request(NeighborhoodId id, long requestId) {

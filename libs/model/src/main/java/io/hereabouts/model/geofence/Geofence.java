@@ -90,8 +90,9 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.Resolve
     }
 
     /**
-     * The geofence {@code AROUND (id, metres)}: everything within a distance of an entity. The entity is at its
-     * geometry in the world model, or else at its recent position. If it has neither, the geofence contains nothing.
+     * The geofence {@code AROUND (id, metres)}: everything within a distance of an entity. The entity is at its line or
+     * area in the world model, or else at its recent position, or else at its point in the world model. If it has none
+     * of these, the geofence contains nothing.
      *
      * @param metres the distance; finite and not negative
      */
@@ -101,6 +102,11 @@ public sealed interface Geofence permits Area, Geofence.Around, Geofence.Resolve
 
         public AroundEntity(EntityId entity, double metres) {
             this(entity, metres, NeighborhoodId.ofCanonical(text(entity, metres)));
+        }
+
+        /** Returns whether a recent position takes the place of this geometry of the world model. */
+        public static boolean yieldsToPosition(Geometry geometry) {
+            return geometry.isEmpty() || geometry instanceof Point;
         }
 
         /** Returns the area while the entity is at this geometry, which must be valid and not empty. */

@@ -90,14 +90,16 @@ public final class FilterBuilder {
     }
 
     /**
-     * Returns the geometry or else the position of the entity of a geofence; empty if it has neither. Throws if a
+     * Returns the geometry or the position around which a geofence lies; empty if its entity has neither. Throws if a
      * resolver would refuse a subscription with that geofence.
      */
     public Optional<Geometry> check(Geofence.AroundEntity geofence, PositionSource positions)
             throws UnresolvableException, WorldUnavailableException, TooLargeException {
         Optional<Geometry> fixed = geometry(geofence.entity());
-        if (fixed.isEmpty()) {
-            return positions.of(geofence.entity()).map(Location::point);
+        if (fixed.isEmpty() || Geofence.AroundEntity.yieldsToPosition(fixed.get())) {
+            return position(geofence, positions, fixed.isPresent())
+                    .map(Location::point)
+                    .or(() -> fixed);
         }
         var _ = encode(geofence, fixed.get());
         return fixed;
@@ -170,9 +172,26 @@ public final class FilterBuilder {
             throws UnresolvableException, WorldUnavailableException, TooLargeException {
         long version = world.version();
         Optional<Geometry> fixed = geometry(geofence.entity());
-        return fixed.isPresent()
-                ? SpatialFilter.ofArea(version, geofence.entity(), /* exists= */ true, encode(geofence, fixed.get()))
-                : SpatialFilter.around(geofence, positions.of(geofence.entity()), version);
+        if (fixed.isPresent() && !Geofence.AroundEntity.yieldsToPosition(fixed.get())) {
+            return SpatialFilter.ofArea(version, geofence.entity(), /* exists= */ true, encode(geofence, fixed.get()));
+        }
+        Location point = fixed.map(Geometry::getCoordinate)
+                .map(at -> new Location(at.x, at.y))
+                .orElse(null);
+        return SpatialFilter.around(geofence, position(geofence, positions, fixed.isPresent()), point, version);
+    }
+
+    /** An entity with a point is usually fixed, so its geofence is not refused while the positions are loading. */
+    private static Optional<Location> position(
+            Geofence.AroundEntity geofence, PositionSource positions, boolean hasPoint) throws UnresolvableException {
+        try {
+            return positions.of(geofence.entity());
+        } catch (UnresolvableException e) {
+            if (hasPoint) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private Optional<Geometry> geometry(EntityId id) throws WorldUnavailableException {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     had none
  * @param warning a warning for subscribers, such as about a category that is probably a mistake, or an empty string
  * @param area the area of a geofence or a moving stage, encoded by {@code AreaCodec}; null if there is none
+ * @param fallback the point around which a geofence lies while its entity has no recent position; null if there is none
  */
 public record SpatialFilter(
         long worldVersion,
@@ -45,7 +46,8 @@ public record SpatialFilter(
         Footprint footprint,
         Map<EntityId, Optional<Location>> positions,
         String warning,
-        @Nullable ByteBuffer area) {
+        @Nullable ByteBuffer area,
+        @Nullable Location fallback) {
 
     /**
      * The entities of a neighborhood that belong to one partition.
@@ -84,7 +86,8 @@ public record SpatialFilter(
                 resolution.footprint(),
                 resolution.positions(),
                 "",
-                null);
+                /* area= */ null,
+                /* fallback= */ null);
     }
 
     /**
@@ -103,11 +106,22 @@ public record SpatialFilter(
                 new Footprint(Set.of(entity), List.of()),
                 Map.of(),
                 "",
-                area);
+                area,
+                /* fallback= */ null);
     }
 
-    /** Returns the spatial filter of a geofence around an entity that has no geometry, and is at this position. */
-    public static SpatialFilter around(Geofence.AroundEntity geofence, Optional<Location> position, long worldVersion) {
+    /**
+     * Returns the spatial filter of a geofence that follows the position of its entity.
+     *
+     * @param fallback the entity's point in the world model, or the last position that has replaced it; null if the
+     *     entity has no point. It counts without a recent position, so a parked van does not return to its depot.
+     */
+    public static SpatialFilter around(
+            Geofence.AroundEntity geofence,
+            Optional<Location> position,
+            @Nullable Location fallback,
+            long worldVersion) {
+        Location center = position.isPresent() ? position.get() : fallback;
         return new SpatialFilter(
                 worldVersion,
                 0,
@@ -116,14 +130,15 @@ public record SpatialFilter(
                 List.of(),
                 new Footprint(Set.of(geofence.entity()), List.of()),
                 Map.of(geofence.entity(), position),
-                position.isEmpty() ? geofence.warning() : "",
-                position.map(at -> AreaCodec.write(geofence, at.point())).orElse(null));
+                center == null ? geofence.warning() : "",
+                center == null ? null : AreaCodec.write(geofence, center.point()),
+                fallback == null ? null : center);
     }
 
     /** Returns a copy of this filter with the given encoded area of its moving stage. */
     public SpatialFilter with(ByteBuffer stageArea) {
         return new SpatialFilter(
-                worldVersion, total, slices, digest, unknown, footprint, positions, warning, stageArea);
+                worldVersion, total, slices, digest, unknown, footprint, positions, warning, stageArea, fallback);
     }
 
     /**
@@ -136,8 +151,8 @@ public record SpatialFilter(
         }
         Footprint wider =
                 footprint.and(categories.stream().map(CategoryWarning::category).toList());
-        return new SpatialFilter(
-                worldVersion, total, slices, digest, unknown, wider, positions, CategoryWarning.line(categories), area);
+        String line = CategoryWarning.line(categories);
+        return new SpatialFilter(worldVersion, total, slices, digest, unknown, wider, positions, line, area, fallback);
     }
 
     /**
@@ -148,7 +163,8 @@ public record SpatialFilter(
     SpatialFilter placing(Map<EntityId, Optional<Location>> followed, Optional<String> first) {
         String line = first.map(text -> warning.isEmpty() ? text : text + "; " + warning)
                 .orElse(warning);
-        return new SpatialFilter(worldVersion, total, slices, digest, unknown, footprint, followed, line, area);
+        return new SpatialFilter(
+                worldVersion, total, slices, digest, unknown, footprint, followed, line, area, fallback);
     }
 
     private static long digest(List<Slice> slices) {
