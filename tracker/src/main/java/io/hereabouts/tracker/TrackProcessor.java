@@ -84,7 +84,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         Supplier<ResolvedRules> reached = () -> starts.versionOf(rules.get());
         tracks = new Tracks(context, quota, config.memory().cachedStates(), reached, starts, timers, members, output);
         deadLetters = new TaskDeadLetters(context);
-        updates = new Updates(tracks, clock, deadLetters);
+        updates = new Updates(tracks, clock, deadLetters, metrics.limits());
         forgetting = new Forgetting(tracks, output, config.retention());
         sweep = new Sweep(tracks, forgetting, members, reached, starts);
 

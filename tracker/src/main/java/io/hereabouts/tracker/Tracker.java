@@ -219,7 +219,9 @@ public final class Tracker implements HealthCheck, AutoCloseable {
     }
 
     private TrackerStatus status() {
-        List<RuleProblem> problems = Stream.concat(resolver.problems().stream(), idleWebhooks.stream())
+        List<RuleProblem> problems = Stream.of(
+                        resolver.problems(), idleWebhooks, metrics.limits().reports())
+                .flatMap(List::stream)
                 .toList();
         return new TrackerStatus(process, version, stored.current().refusal(), full, TrackerStatus.byHash(problems));
     }

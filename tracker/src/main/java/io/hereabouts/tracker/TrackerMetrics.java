@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.CollectionRule;
+import io.hereabouts.runtime.ops.MonotonicClock;
 import io.hereabouts.tracker.alarm.Alarm;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -32,6 +33,7 @@ final class TrackerMetrics {
     private final MultiGauge geofences;
     private final MultiGauge stale;
     private final MultiGauge failing;
+    private final ReachedLimits limits;
 
     TrackerMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -47,6 +49,11 @@ final class TrackerMetrics {
         this.geofences = MultiGauge.builder("hereabouts.tracker.geofences").register(registry);
         this.stale = MultiGauge.builder("hereabouts.tracker.collection.stale").register(registry);
         this.failing = MultiGauge.builder("hereabouts.tracker.alarm.failing").register(registry);
+        this.limits = new ReachedLimits(registry, MonotonicClock.MONOTONIC);
+    }
+
+    ReachedLimits limits() {
+        return limits;
     }
 
     void publication(Outcome outcome) {

@@ -4,6 +4,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.UnknownSchemaException;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
 import io.hereabouts.tracker.message.Outcome;
@@ -30,12 +31,14 @@ final class Updates {
     private final EntityStore store;
     private final TimerClock clock;
     private final TaskDeadLetters deadLetters;
+    private final ReachedLimits limits;
 
-    Updates(Tracks tracks, TimerClock clock, TaskDeadLetters deadLetters) {
+    Updates(Tracks tracks, TimerClock clock, TaskDeadLetters deadLetters, ReachedLimits limits) {
         this.tracks = tracks;
         this.store = tracks.store();
         this.clock = clock;
         this.deadLetters = deadLetters;
+        this.limits = limits;
     }
 
     /** Applies a report. Its record becomes a dead letter if only a part of the report can be applied. */
@@ -68,6 +71,9 @@ final class Updates {
             var _ = track.apply(report.withoutFixAndAlarms(), clock.latest());
             tracks.save(entity, stored, track);
             return deadLetters.write(record, TOO_COMPLEX, e.getMessage());
+        }
+        for (TrackerLimit limit : track.reachedLimits()) {
+            limits.note(limit, entity);
         }
         boolean isSaved = tracks.save(entity, stored, track);
         if (report.clearsResult()) {

@@ -6,8 +6,12 @@ import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.schemas.status.TrackerStatus;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -66,7 +70,19 @@ final class TrackerCheck {
                 stateIfRead = Check.State.WARNING;
                 return summary + "; if the lag does not fall, read the trackers' logs, and add trackers";
             }
-            return summary;
+            String limits = reachedLimits(trackers.statuses());
+            stateIfRead = limits.isEmpty() ? Check.State.OK : Check.State.HINT;
+            return summary + limits;
         }
+    }
+
+    /** Returns a further line for each limit that a tracker has reached in the last hour. */
+    static String reachedLimits(List<TrackerStatus> statuses) {
+        return Stream.of(TrackerLimit.values())
+                .flatMap(limit -> statuses.stream()
+                        .flatMap(status -> limit.reportIn(status).stream())
+                        .limit(1))
+                .map(text -> System.lineSeparator() + "  The tracker " + text + ".")
+                .collect(Collectors.joining());
     }
 }

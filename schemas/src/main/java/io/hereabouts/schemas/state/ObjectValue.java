@@ -48,6 +48,8 @@ final class ObjectValue {
     /** The encoded object while it has exactly these fields; otherwise null. */
     private @Nullable ByteBuffer encoded;
 
+    private boolean hasOmittedField;
+
     private ObjectValue(String topic, Measured newest, ByteBuffer encoded) {
         this.topic = topic;
         this.newest = newest;
@@ -98,6 +100,7 @@ final class ObjectValue {
                 boolean isKept = !isNull && end - begin <= Values.MAX_VALUE_BYTES;
                 fields.put(name, new Field(name, isKept ? text.substring(begin, end) : null, newest));
                 encoded = isKept ? encoded : null;
+                hasOmittedField |= !isKept && !isNull;
             }
             return parser.nextToken() == null;
         }
@@ -126,6 +129,11 @@ final class ObjectValue {
 
     private boolean isSetSince(Field old) {
         return fields.containsKey(old.name) && newest.time() >= old.measured.time();
+    }
+
+    /** Returns whether the payload had a field of more than {@link Values#MAX_VALUE_BYTES}. */
+    boolean hasOmittedField() {
+        return hasOmittedField;
     }
 
     Collection<Field> fields() {

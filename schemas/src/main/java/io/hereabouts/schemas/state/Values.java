@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.state.ObjectValue.Field;
+import io.hereabouts.schemas.status.TrackerLimit;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,9 +46,19 @@ public record Values(List<StatePayload> payloads) {
     private static final int OVERHEAD_BYTES = 16;
 
     private static final Comparator<StatePayload> BY_TIME = Comparator.comparingLong(StatePayload::getTime);
+    private static final Consumer<TrackerLimit> UNREPORTED = limit -> {};
 
     /** Returns the values after a message, which may be late. Takes time in proportion to their size. */
     public Values after(String topic, ByteBuffer payload, Measured measured) {
+        return after(topic, payload, measured, UNREPORTED);
+    }
+
+    /**
+     * Like {@link #after(String, ByteBuffer, Measured)}.
+     *
+     * @param onLimit is told if a field is omitted, or if older values are evicted
+     */
+    public Values after(String topic, ByteBuffer payload, Measured measured, Consumer<TrackerLimit> onLimit) {
         StatePayload stored = on(topic);
         ObjectValue message = ObjectValue.of(whole(topic, payload, measured));
         ObjectValue before = stored == null ? null : ObjectValue.of(stored);
@@ -56,22 +68,29 @@ public record Values(List<StatePayload> payloads) {
         }
         if (message == null && isLate && before != null) {
             before.onReplaced(measured.time());
-            return with(before.toStored());
+            return with(before.toStored(), onLimit);
         }
         if (message == null) {
-            return replacedBy(topic, payload, measured);
+            return with(limited(topic, payload, measured), onLimit);
+        }
+        if (message.hasOmittedField()) {
+            onLimit.accept(TrackerLimit.FIELD_SIZE);
         }
         if (before != null) {
             message.mergeWith(before);
         } else if (stored != null) {
             message.onReplaced(stored.getTime());
         }
-        return with(message.toStored());
+        return with(message.toStored(), onLimit);
     }
 
     /** Returns the values after a message that replaces the value of its topic name, whatever its time. */
     public Values replacedBy(String topic, ByteBuffer payload, Measured measured) {
-        return with(whole(topic, payload.remaining() > MAX_VALUE_BYTES ? null : payload, measured));
+        return with(limited(topic, payload, measured), UNREPORTED);
+    }
+
+    private static StatePayload limited(String topic, ByteBuffer payload, Measured measured) {
+        return whole(topic, payload.remaining() > MAX_VALUE_BYTES ? null : payload, measured);
     }
 
     /**
@@ -87,7 +106,7 @@ public record Values(List<StatePayload> payloads) {
         if (object != null) {
             object.removeIf(field -> field.measured().time() <= until && isRemoved.test(field.name()));
             if (hasNewer || object.fields().stream().anyMatch(field -> field.json() != null)) {
-                return with(object.toStored());
+                return with(object.toStored(), UNREPORTED);
             }
         }
         return hasNewer ? this : onTopics(other -> !other.equals(topic));
@@ -134,15 +153,19 @@ public record Values(List<StatePayload> payloads) {
         return new StatePayload(topic, measured.time(), payload, measured.delay(), /* replacedAt= */ 0L, List.of());
     }
 
-    private Values with(StatePayload changed) {
+    private Values with(StatePayload changed, Consumer<TrackerLimit> onLimit) {
         List<StatePayload> all = new ArrayList<>(payloads);
         all.removeIf(each -> each.getTopic().equals(changed.getTopic()));
         all.add(changed);
         all.sort(BY_TIME);
-        if (all.size() > MAX_TOPICS) {
+        boolean hasTooManyTopics = all.size() > MAX_TOPICS;
+        if (hasTooManyTopics) {
             all.remove(0);
         }
         int excess = all.stream().mapToInt(Values::bytesOf).sum() - MAX_BYTES;
+        if (hasTooManyTopics || excess > 0) {
+            onLimit.accept(TrackerLimit.VALUES);
+        }
         // An entity whose topic name keeps changing is always full, so that case reads no payload.
         while (excess > 0 && all.size() > 1 && isOlderThanAllFields(all)) {
             excess -= bytesOf(all.remove(0));

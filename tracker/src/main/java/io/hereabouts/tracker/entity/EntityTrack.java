@@ -16,6 +16,7 @@ import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.LiveAlarms;
@@ -40,6 +41,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +98,7 @@ public final class EntityTrack {
         RuleSet document = resolved.geofences().document();
         List<SilenceRule> silenceRules = pending.silenceRulesFor(stored, document.silenceRules());
         this.silence = new SilenceTimers(entity, stored, document, silenceRules, resolved.members(), now, events);
-        this.values = new EntityValues(stored, silence.hasOwnLiveMessages());
+        this.values = new EntityValues(stored, silence.hasOwnLiveMessages(), budget::reach);
         this.alarms = new EntityAlarms(
                 stored == null ? List.of() : stored.getAlarmTracks(),
                 pending.alarmsFor(stored, resolved.alarms()),
@@ -368,6 +370,11 @@ public final class EntityTrack {
     /** Returns whether a visit, a place or an alarm was left out, because the state would have become too large. */
     public boolean hasExceededBudget() {
         return budget.isExceeded();
+    }
+
+    /** Returns the limits that the changes to this working copy have reached. */
+    public Set<TrackerLimit> reachedLimits() {
+        return budget.reachedLimits();
     }
 
     public boolean hasChanged() {

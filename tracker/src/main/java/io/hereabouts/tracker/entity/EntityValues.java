@@ -9,6 +9,7 @@ import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.message.Report;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityValues {
 
+    private final Consumer<TrackerLimit> onLimit;
+
     private Values live = Values.NONE;
 
     private Values replayed = Values.NONE;
 
     /** @param stored the stored state, or null for a new entity */
-    EntityValues(@Nullable TrackedEntity stored, boolean hasOwnLiveMessages) {
+    EntityValues(@Nullable TrackedEntity stored, boolean hasOwnLiveMessages, Consumer<TrackerLimit> onLimit) {
+        this.onLimit = onLimit;
         if (stored == null) {
             return;
         }
@@ -55,10 +60,11 @@ final class EntityValues {
         if (report.isResult()) {
             storeResult(report);
         } else if (report.isLive()) {
-            live = live.after(report.topic(), payload, new Measured(timeIn(live, report), report.appendedAt()));
+            Measured measured = new Measured(timeIn(live, report), report.appendedAt());
+            live = live.after(report.topic(), payload, measured, onLimit);
         } else {
             long time = Math.min(timeIn(replayed, report), report.appendedAt());
-            replayed = replayed.after(report.topic(), payload, new Measured(time, report.appendedAt()));
+            replayed = replayed.after(report.topic(), payload, new Measured(time, report.appendedAt()), onLimit);
         }
     }
 

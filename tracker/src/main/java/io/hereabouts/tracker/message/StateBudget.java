@@ -7,7 +7,10 @@ import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.schemas.status.TrackerLimit;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.avro.specific.SpecificRecordBase;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,7 @@ public final class StateBudget {
     private long storedBytes;
     private long addedBytes;
     private boolean isExceeded;
+    private final Set<TrackerLimit> reached = EnumSet.noneOf(TrackerLimit.class);
 
     /** Creates the budget for changes to a stored state, which is null for a new entity. */
     public StateBudget(@Nullable TrackedEntity stored) {
@@ -70,6 +74,15 @@ public final class StateBudget {
     /** Returns whether a visit, a place or an alarm has been refused. */
     public boolean isExceeded() {
         return isExceeded;
+    }
+
+    /** Notes that a part has reached a limit of its own. */
+    public void reach(TrackerLimit limit) {
+        reached.add(limit);
+    }
+
+    public Set<TrackerLimit> reachedLimits() {
+        return reached;
     }
 
     private long storedBytes() {

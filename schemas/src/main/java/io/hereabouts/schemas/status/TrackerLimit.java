@@ -1,0 +1,38 @@
+package io.hereabouts.schemas.status;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A limit of the tracker that can cost a value or an event, although the message is applied. A tracker reports the
+ * limits that it has recently reached among the problems of its {@link TrackerStatus}.
+ */
+public enum TrackerLimit {
+    FIELD_SIZE("has omitted a field of more than 4 KiB from the latest state"),
+    VALUES("has evicted the oldest values of an entity, which may have 16 KiB on 100 topic names; that is harmless if"
+            + " its topic name keeps changing");
+
+    /** No document of rules has this key, so a limit is not mistaken for the problem of a rule. */
+    private static final String KEY = "tracker";
+
+    private final String text;
+
+    TrackerLimit(String text) {
+        this.text = text;
+    }
+
+    /** Returns the value of the metric's tag. */
+    public String tag() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the report that an entity has reached this limit. The subject of its text is the tracker. */
+    public RuleProblem reachedBy(String entity) {
+        return new RuleProblem(KEY, tag(), text + ". An example is " + entity);
+    }
+
+    /** Returns the text of {@link #reachedBy} if a tracker reports this limit. */
+    public Optional<String> reportIn(TrackerStatus status) {
+        return status.problemOf(KEY, tag()).map(RuleProblem::text);
+    }
+}
