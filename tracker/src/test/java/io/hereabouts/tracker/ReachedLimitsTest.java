@@ -1,20 +1,31 @@
 package io.hereabouts.tracker;
 
+import static io.hereabouts.tracker.TrackerDriver.dated;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.schemas.status.TrackerLimit;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the tracker reports each {@link TrackerLimit} when it is reached, and not before. */
 class ReachedLimitsTest {
+
+    private static final String COLLECTION =
+            "collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}";
+    private static final String ALARM = "alarms: {fast: {raise: 'payload.v > 50'}}";
 
     private TrackerDriver tracker;
 
@@ -69,5 +80,54 @@ class ReachedLimitsTest {
 
         sendField("e", 4_000);
         assertThat(reached()).containsExactly("values");
+    }
+
+    private static long at(int minute) {
+        return TrackerDriver.START.plus(ofMinutes(minute)).toEpochMilli();
+    }
+
+    /** Publishes a fix with a speed for each minute, at its time unless that time has passed. */
+    private void send(int... minutes) {
+        for (int minute : minutes) {
+            tracker.pass(Duration.ofMillis(Math.max(0, at(minute) - tracker.now())));
+            tracker.publish("van/7", dated(tracker.fix(13.4, 52.5).setPayload(UTF_8.encode("{\"v\":1}")), at(minute)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {COLLECTION, ALARM})
+    void shouldReportALateMessageWhoseGapIsGoneButNoRecentDuplicate(String rules) throws Exception {
+        tracker.useRules(rules);
+        tracker.addSite("site/1", "POINT (13.4 52.5)");
+        send(0, 2, 4, 6, 8, 10);
+        send(8, 9);
+        assertThat(reached()).isEmpty();
+
+        send(1);
+        assertThat(reached()).containsExactly("gaps");
+    }
+
+    @Test
+    void shouldReportNoLateMessageThatNoRuleWouldHaveTested() {
+        send(0, 2, 4, 6, 8, 10, 1);
+
+        assertThat(reached()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {COLLECTION + "|2", COLLECTION + "|9", ALARM + "|2", ALARM + "|9"})
+    void shouldReportABufferThatGoesOnAfterAPause(String rules, int next) throws Exception {
+        tracker.useRules(rules);
+        tracker.addSite("site/1", "POINT (13.4 52.5)");
+        send(0, 20, 5, 7, 6);
+        tracker.pass(ofSeconds(15));
+        send(40, 30);
+        assertThat(reached()).isEmpty();
+
+        send(next);
+        assertThat(reached()).containsExactly("late_buffer");
     }
 }

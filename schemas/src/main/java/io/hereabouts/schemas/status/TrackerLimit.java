@@ -10,7 +10,11 @@ import java.util.Optional;
 public enum TrackerLimit {
     FIELD_SIZE("has omitted a field of more than 4 KiB from the latest state"),
     VALUES("has evicted the oldest values of an entity, which may have 16 KiB on 100 topic names; that is harmless if"
-            + " its topic name keeps changing");
+            + " its topic name keeps changing"),
+    GAPS("has caused no events for a late message, because it no longer has the entity's state from that time; that"
+            + " is harmless if the message is a duplicate"),
+    LATE_BUFFER("has sorted a buffer of late messages in parts, so an event can be late or missing; send a buffer"
+            + " without pauses of 10 s, and before the present message if it has over 384 KiB");
 
     /** No document of rules has this key, so a limit is not mistaken for the problem of a rule. */
     private static final String KEY = "tracker";

@@ -79,8 +79,10 @@ public final class LateAlarms {
         boolean isInGap = false;
         for (Alarm alarm : alarms.onMessages()) {
             AlarmTrack track = alarms.trackOf(alarm);
-            boolean hasGaps = !track.getGaps().isEmpty() || where.isOutsideFixed(alarm.rule());
-            if (hasGaps && alarm.rule().topic().matches(report.topic())) {
+            boolean mayBeLate = !track.getGaps().isEmpty()
+                    || report.reading().time() < track.getTime()
+                    || where.isOutsideFixed(alarm.rule());
+            if (mayBeLate && alarm.rule().topic().matches(report.topic())) {
                 AlarmTopics topics = AlarmTopics.of(track, report);
                 isInGap |= where.awaitsPosition(alarm.rule(), topics)
                         && where.late().reserveGap(topics.time(), report.appendedAt());
@@ -96,7 +98,9 @@ public final class LateAlarms {
 
     /** Keeps the gap of a late message until it is settled. Returns false if the message lies in no gap. */
     private boolean reserveGap(Alarm alarm, AlarmTopics topics, long appendedAt) {
-        AlarmGap gap = gapOf(alarms.trackOf(alarm), topics);
+        AlarmTrack track = alarms.trackOf(alarm);
+        GAPS.noteLimit(track.getGaps(), topics.time(), each -> each.getTopic() == topics.current(), alarms.budget());
+        AlarmGap gap = gapOf(track, topics);
         if (gap != null) {
             Gap bounds = Gaps.unsettled(gap.getBounds(), appendedAt);
             replaceGap(alarm, gap, new AlarmGap(bounds, gap.getTopic(), gap.getBefore(), gap.getAfter()));
@@ -198,7 +202,7 @@ public final class LateAlarms {
                 track.getTime(),
                 alarms.budget());
         if (Gaps.isGap(bounds.getSince(), time)) {
-            Gap start = Gaps.before(bounds.getSince(), time, caused);
+            Gap start = Gaps.beforeLate(bounds.getSince(), time, caused);
             GAPS.add(
                     gaps,
                     new AlarmGap(start, gap.getTopic(), gap.getBefore(), open.toRecords()),

@@ -52,6 +52,9 @@ final class LateTimeline {
     /** Keeps the gaps in which a live message lies. Call it after the fix is applied, and before the alarms are. */
     Reservation reserveGaps(Report report, boolean hasLateFix) {
         StateFix fix = hasLateFix ? Whereabouts.fixOf(report) : null;
+        if (fix != null) {
+            fixes.noteLimit(fix.getTime());
+        }
         return new Reservation(
                 fix,
                 fix != null && fixes.reserveGap(fix.getTime(), report.appendedAt()),

@@ -73,6 +73,13 @@ public final class LateFixes {
         }
     }
 
+    /** Notes if a late fix has reached a limit of the gaps. Call it before {@link #reserveGap}. */
+    public void noteLimit(long time) {
+        if (!fixed(live.tracks()).isEmpty()) {
+            GAPS.noteLimit(gaps, time, any -> true, visits.stateBudget());
+        }
+    }
+
     /** Keeps the gap of a late message until it is settled. Returns false if the time lies in no gap. */
     public boolean reserveGap(long time, long appendedAt) {
         TripGap gap = GAPS.at(gaps, time, any -> true);
@@ -127,7 +134,7 @@ public final class LateFixes {
         long now = Objects.requireNonNull(live.fix()).getTime();
         GAPS.add(gaps, with(gap, rest, step.tracks), now, visits.stateBudget());
         if (Gaps.isGap(bounds.getSince(), time)) {
-            Gap start = Gaps.before(bounds.getSince(), time, withoutInside(step.events));
+            Gap start = Gaps.beforeLate(bounds.getSince(), time, withoutInside(step.events));
             GAPS.add(
                     gaps,
                     new TripGap(start, gap.getTracks(), late, topic, hashesOf(step.tracks)),

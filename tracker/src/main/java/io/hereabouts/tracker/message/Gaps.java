@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.EventTopics;
 import io.hereabouts.schemas.avro.Gap;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,9 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
     private static final long MAX_AGE = Duration.ofDays(1).toMillis();
     private static final int MAX_GAPS = 12;
 
+    /** Marks the gaps beside a late message that has been applied. It is stored among the hashes of their events. */
+    private static final int FILLED = hashOf("filled", "", "");
+
     /** All gaps of at least this length have the same weight, because longer gaps are mostly nights. */
     private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -52,6 +56,13 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
     /** Returns the gap before a message that has caused these events. */
     public static Gap before(long since, long until, List<TrackerEvent> caused) {
         return new Gap(since, until, caused.stream().map(Gaps::hashOf).toList(), SETTLED);
+    }
+
+    /** Like {@link #before}, for a late message that has split its gap. */
+    public static Gap beforeLate(long since, long until, List<TrackerEvent> caused) {
+        List<Integer> reported = new ArrayList<>(before(since, until, caused).getReported());
+        reported.add(FILLED);
+        return new Gap(since, until, reported, SETTLED);
     }
 
     /** Returns a gap in which a late message has arrived, and which is therefore not evicted. */
@@ -74,6 +85,9 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
             if (!isBeginning && reported.remove(/* element */ (Integer) hashOf(event))) {
                 hide(events, events.size() - 1);
             }
+        }
+        if (!reported.contains(FILLED)) {
+            reported.add(FILLED);
         }
         return new Gap(time, gap.getUntil(), reported, Math.max(appendedAt, gap.getTimerStart()));
     }
@@ -176,6 +190,25 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
             }
         }
         return null;
+    }
+
+    /**
+     * Notes in the budget if a late message that has just arrived may not cause its exact events: because it lies in no
+     * gap, or because an earlier part of its buffer has been settled without it.
+     */
+    public void noteLimit(List<G> gaps, long time, Predicate<G> isCandidate, StateBudget budget) {
+        G gap = at(gaps, time, isCandidate);
+        if (gap == null) {
+            boolean isDuplicate = gaps.stream()
+                    .filter(isCandidate)
+                    .map(bounds)
+                    .anyMatch(each -> each.getSince() == time || each.getUntil() == time);
+            if (!isDuplicate) {
+                budget.reach(TrackerLimit.GAPS);
+            }
+        } else if (isSettled(gap) && bounds.apply(gap).getReported().contains(FILLED)) {
+            budget.reach(TrackerLimit.LATE_BUFFER);
+        }
     }
 
     /**
