@@ -130,4 +130,22 @@ class ReachedLimitsTest {
         send(next);
         assertThat(reached()).containsExactly("late_buffer");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"messages", "state"})
+    void shouldReportAnAlarmThatAnOrderedBufferEndsBeforeItsTimer(String test) throws Exception {
+        tracker.useRules("alarms: {fast: {test: " + test + ", raise: 'payload.v > 50', for: 300}}");
+        tracker.pass(ofMinutes(30));
+        sendSpeed(0, 60);
+        sendSpeed(4, 0);
+        assertThat(reached()).isEmpty();
+
+        sendSpeed(10, 60);
+        sendSpeed(20, 0);
+        assertThat(reached()).containsExactly("for_in_buffer");
+    }
+
+    private void sendSpeed(int minute, int speed) {
+        tracker.publish("van/7", dated(tracker.message("fleet/7", "{\"v\":" + speed + "}"), at(minute)));
+    }
 }

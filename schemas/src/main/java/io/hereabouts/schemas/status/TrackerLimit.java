@@ -14,7 +14,9 @@ public enum TrackerLimit {
     GAPS("has caused no events for a late message, because it no longer has the entity's state from that time; that"
             + " is harmless if the message is a duplicate"),
     LATE_BUFFER("has sorted a buffer of late messages in parts, so an event can be late or missing; send a buffer"
-            + " without pauses of 10 s, and before the present message if it has over 384 KiB");
+            + " without pauses of 10 s, and before the present message if it has over 384 KiB"),
+    FOR_IN_BUFFER("has not raised an alarm whose good value was measured after its 'for' had passed, but arrived"
+            + " before; send the present message before a buffer");
 
     /** No document of rules has this key, so a limit is not mistaken for the problem of a rule. */
     private static final String KEY = "tracker";

@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.alarm.Alarm.Finding;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.alarm.Whereabouts.Scope;
@@ -131,6 +132,7 @@ final class OpenAlarms {
             if (losesHolder) {
                 alarm.noteTooManyTopics(occasion.where.entity());
             }
+            noteIfOverdue(alarm.rule(), open, occasion.time);
             close(open, hasNoValue ? NO_VALUE : null, message.payload());
         } else if (open != null && !holders.equals(open.getHolders())) {
             open = put(open, open.getSince(), open.getPending(), holders);
@@ -161,8 +163,19 @@ final class OpenAlarms {
                         : open;
                 hold(definition, held, measuredAt.orElse(held.getSince()), state.payload(), occasion.time);
             } else if (open != null && (finding == Finding.ENDS || finding == Finding.NO_VALUE)) {
+                noteIfOverdue(definition, open, measuredAt.orElse(open.getSince()));
                 close(open, finding == Finding.NO_VALUE ? NO_VALUE : null, state.payload());
             }
+        }
+    }
+
+    /**
+     * Reports a pending alarm that a message ends after its {@code for}, because the timer has had no time to elapse.
+     * The alarm is not raised, so that a buffer gives the same events as its replay, which has no timers.
+     */
+    private void noteIfOverdue(AlarmRule definition, OpenAlarm open, long time) {
+        if (!occasion.isReplayed && open.getPending() != null && open.getSince() + definition.forMillis() < time) {
+            occasion.budget.reach(TrackerLimit.FOR_IN_BUFFER);
         }
     }
 
