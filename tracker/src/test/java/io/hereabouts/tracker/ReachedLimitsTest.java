@@ -148,4 +148,19 @@ class ReachedLimitsTest {
     private void sendSpeed(int minute, int speed) {
         tracker.publish("van/7", dated(tracker.message("fleet/7", "{\"v\":" + speed + "}"), at(minute)));
     }
+
+    @Test
+    void shouldReportAFixThatIsOlderThanTheLastTwoPositionsOfAMovingGeofence() throws Exception {
+        tracker.useRules("collections: {near: {geofences: {moving: 'truck/*'}, distance: 50}}");
+        for (int step = 0; step < 4; step++) {
+            tracker.publish("truck/1", tracker.fix(10 + 0.002 * step, 0));
+            tracker.publish("truck/parked", tracker.fix(11, 0));
+            tracker.pass(ofSeconds(10));
+        }
+        tracker.publish("worker/1", dated(tracker.fix(10, 0), tracker.now() - 21_000));
+        assertThat(reached()).isEmpty();
+
+        tracker.publish("worker/2", dated(tracker.fix(10, 0), tracker.now() - 40_000));
+        assertThat(reached()).containsExactly("delayed_fix");
+    }
 }

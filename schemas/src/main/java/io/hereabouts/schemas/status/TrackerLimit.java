@@ -16,7 +16,9 @@ public enum TrackerLimit {
     LATE_BUFFER("has sorted a buffer of late messages in parts, so an event can be late or missing; send a buffer"
             + " without pauses of 10 s, and before the present message if it has over 384 KiB"),
     FOR_IN_BUFFER("has not raised an alarm whose good value was measured after its 'for' had passed, but arrived"
-            + " before; send the present message before a buffer");
+            + " before; send the present message before a buffer"),
+    DELAYED_FIX("may have missed or invented an event, because a fix is older than the last two positions of a moving"
+            + " geofence; let the devices send their fixes sooner, or raise 'distance'");
 
     /** No document of rules has this key, so a limit is not mistaken for the problem of a rule. */
     private static final String KEY = "tracker";

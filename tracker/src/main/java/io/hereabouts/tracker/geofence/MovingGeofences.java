@@ -66,8 +66,9 @@ public final class MovingGeofences {
      *
      * @param completeUntil the time after which positions may be missing
      * @param moves the number of positions that had been read
+     * @param maxDelay the milliseconds by which a fix may be older than its arrival; see {@link #maxDelayAt}
      */
-    private record Index(long from, long until, long completeUntil, long moves, List<Part> parts) {}
+    record Index(long from, long until, long completeUntil, long moves, long maxDelay, List<Part> parts) {}
 
     /** A warning about omitted events, and how far the positions were complete when it last applied. */
     private record Omission(String reason, long time) {}
@@ -264,9 +265,9 @@ public final class MovingGeofences {
     }
 
     /** Returns an index of the geofences at a time for which {@link MovingEntities#awaitPositions} has succeeded. */
-    List<Part> indexAt(long time) {
+    Index indexAt(long time) {
         Index index = find(time);
-        return (index == null ? build(time) : index).parts;
+        return index == null ? build(time) : index;
     }
 
     private @Nullable Index find(long time) {
@@ -288,13 +289,29 @@ public final class MovingGeofences {
         long complete = entities.completeUntil();
         long from = time - REUSE;
         long until = Math.max(time + REUSE, Math.min(time + BACKLOG_SPAN, complete));
-        Index index = new Index(from, until, complete, moves.get(), partsOf(trail -> boxes(trail, from, until)));
+        Index index = new Index(
+                from, until, complete, moves.get(), maxDelayAt(time), partsOf(trail -> boxes(trail, from, until)));
         indexes = Stream.concat(Stream.of(index), indexes.stream())
                 .limit(Math.min(
                         MAX_INDEXES,
                         1 + entities.limits().geofenceBytes() / INDEX_ENTRY_BYTES / Math.max(1, entities.size())))
                 .toList();
         return index;
+    }
+
+    /**
+     * Returns the delay up to which a fix can be compared with all geofences. A geofence is taken back only to its
+     * previous position, which is a fair estimate until the geofence may have moved by its radius.
+     */
+    private long maxDelayAt(long time) {
+        long shortest = Long.MAX_VALUE;
+        for (Trail trail : trails.values()) {
+            Position position = trail.at(time);
+            if (position != null && entities.isRecent(position, time)) {
+                shortest = Math.min(shortest, position.millisKnownBefore(time, metres));
+            }
+        }
+        return shortest;
     }
 
     private List<Part> partsOf(Function<Trail, List<Envelope>> boxes) {

@@ -5,6 +5,7 @@ import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
+import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
@@ -13,6 +14,7 @@ import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
 import io.hereabouts.tracker.geofence.MovingGeofences.Part;
 import io.hereabouts.tracker.geofence.Trail.Position;
@@ -279,7 +281,12 @@ final class MovingVisits {
     private void freezeMet(Fix fix, Leg leg, @Nullable Location origin, List<CollectionVisit> resting) {
         Set<String> skipped = new HashSet<>(Set.of(fix.thing()));
         resting.forEach(visit -> skipped.add(visit.getGeofence()));
-        for (Part part : geofences.indexAt(fix.appendedAt())) {
+        MovingGeofences.Index index = geofences.indexAt(fix.appendedAt());
+        // A shorter delay may be only the error of a working clock.
+        if (fix.appendedAt() - leg.to.time() > Math.max(MessageTime.MAX_AHEAD, index.maxDelay())) {
+            visits.stateBudget().reach(TrackerLimit.DELAYED_FIX);
+        }
+        for (Part part : index.parts()) {
             try {
                 search(part, fix, leg, origin, skipped);
             } catch (TooComplexException e) {

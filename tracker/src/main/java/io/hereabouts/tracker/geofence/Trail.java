@@ -34,6 +34,8 @@ final class Trail {
         /** A time that is never recent, and before which no fix is late. */
         private static final long NO_FIX = Long.MIN_VALUE / 4;
 
+        private static final double METERS_PER_DEGREE = 111_000;
+
         /** Returns the position of an entity that was forgotten at the given time. */
         static Position forgotten(long since) {
             return new Position(0, 0, NO_FIX, since, null);
@@ -69,6 +71,22 @@ final class Trail {
             return previous == null
                     ? this
                     : shifted(Math.min(1, (time - earlier) / (double) (time - previous.time())), toFix(), previous);
+        }
+
+        /**
+         * Returns for how long before a time {@link #backAt} errs by less than the given meters, if the entity has kept
+         * its speed; {@link Long#MAX_VALUE} if it has not moved. The distance is rough, because a geodesic is slow.
+         */
+        long millisKnownBefore(long now, double meters) {
+            if (previous == null) {
+                return Long.MAX_VALUE;
+            }
+            double east = Math.IEEEremainder(lon - previous.lon(), 360) * Math.cos(Math.toRadians(lat));
+            double north = lat - previous.lat();
+            double leg = Math.sqrt(east * east + north * north) * METERS_PER_DEGREE;
+            return leg == 0
+                    ? Long.MAX_VALUE
+                    : Math.round(now - previous.time() + meters / leg * (time - previous.time()));
         }
 
         Position withSince(long other) {
