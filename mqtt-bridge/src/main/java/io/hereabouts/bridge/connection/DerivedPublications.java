@@ -54,7 +54,7 @@ final class DerivedPublications {
         this.names = names;
         this.problems = devices.problems();
         this.zoneErrors = devices.zoneErrors();
-        this.fastClocks = new FastClocks(problems::noteTooManyLists);
+        this.fastClocks = new FastClocks(problems::noteTooManyLists, problems::noteListTooFarAhead);
         this.refusals = refusals;
         this.metrics = metrics;
     }

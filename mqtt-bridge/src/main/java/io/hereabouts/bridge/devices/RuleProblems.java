@@ -55,6 +55,8 @@ public final class RuleProblems {
     private static final String TOO_MANY_CLOCKS = "cannot correct the local times of all entities" + NAME_A_ZONE;
     private static final String TOO_MANY_LISTS = "cannot keep the order of all lists whose clocks are fast; set the"
             + " clocks of the devices, or spread the devices over more edges";
+    private static final String TOO_FAR_AHEAD = "gives several items of a list the time of their arrival; set the"
+            + " clock of the device, or put the time of a forecast into 'fields'";
 
     /** @param value one of {@link #VALUES}, or the text of a problem with times; null for items that were left out */
     private record Key(String pattern, @Nullable String value) {}
@@ -193,6 +195,11 @@ public final class RuleProblems {
     /** Records that the edge has forgotten the last list of a fast clock, to make room for this list. */
     public void noteTooManyLists(PublishRule.Match rule) {
         note(rule, TOO_MANY_LISTS, "an edge remembers the lists of at most " + FastClocks.MAX_ENTITIES + " entities");
+    }
+
+    /** Records that a list is too far ahead for {@link FastClocks} to move it back. */
+    public void noteListTooFarAhead(PublishRule.Match rule) {
+        note(rule, TOO_FAR_AHEAD, "its times are more than 70 minutes ahead");
     }
 
     private void note(PublishRule.Match rule, String problem, String reason) {

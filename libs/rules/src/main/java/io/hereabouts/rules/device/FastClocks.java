@@ -44,6 +44,7 @@ public final class FastClocks {
     private record Correction(Lead lead, @Nullable End previous, End end) {}
 
     private final Consumer<PublishRule.Match> onFull;
+    private final Consumer<PublishRule.Match> onTooFarAhead;
     private final AtomicBoolean hasLostLead = new AtomicBoolean();
     private final Cache<Long, Correction> lastLists = CacheBuilder.newBuilder()
             .maximumSize(MAX_ENTITIES)
@@ -55,14 +56,21 @@ public final class FastClocks {
             })
             .build();
 
-    /** Creates an instance that does not report its limit. */
+    /** Creates an instance that does not report its limits. */
     public FastClocks() {
-        this(rule -> {});
+        this(rule -> {}, rule -> {});
     }
 
-    /** @param onFull is told a list for which the lead of another entity's clock has been forgotten */
-    public FastClocks(Consumer<PublishRule.Match> onFull) {
+    /**
+     * Creates an instance that reports its limits.
+     *
+     * @param onFull is told a list for which the lead of another entity's clock has been forgotten
+     * @param onTooFarAhead is told a list that is more than 70 minutes ahead, so that several of its items get the time
+     *     of their arrival
+     */
+    public FastClocks(Consumer<PublishRule.Match> onFull, Consumer<PublishRule.Match> onTooFarAhead) {
         this.onFull = onFull;
+        this.onTooFarAhead = onTooFarAhead;
     }
 
     /**
@@ -78,14 +86,32 @@ public final class FastClocks {
         Derivation corrected = list.mapEntities((entity, items) -> {
             boolean isOrdinary =
                     items.size() == 1 && items.getFirst().metadata().time().orElse(now) <= now;
-            return isOrdinary || items.stream().allMatch(isForbidden)
-                    ? items
-                    : correct(rule.clockOf(entity), items, now);
+            if (isOrdinary || items.stream().allMatch(isForbidden)) {
+                return items;
+            }
+            List<Derived> moved = correct(rule.clockOf(entity), items, now);
+            if (isTooFarAhead(moved, now)) {
+                onTooFarAhead.accept(rule);
+            }
+            return moved;
         });
         if (hasLostLead.compareAndSet(true, false)) {
             onFull.accept(rule);
         }
         return corrected;
+    }
+
+    private static boolean isTooFarAhead(List<Derived> items, long now) {
+        long earliest = Long.MAX_VALUE;
+        long latest = now;
+        for (Derived item : items) {
+            long time = item.metadata().time().orElse(now);
+            if (MessageTime.isAhead(time, now)) {
+                earliest = Math.min(earliest, time);
+                latest = Math.max(latest, time);
+            }
+        }
+        return earliest < latest && latest - now > MAX_LEAD;
     }
 
     private List<Derived> correct(long clock, List<Derived> items, long now) {

@@ -20,7 +20,8 @@ class FastClocksTest {
             {topic: in, each: payload, to: out, entity: van, time: item.t, location: {lon: item.x, lat: item.x}}""";
 
     private final List<PublishRule.Match> withoutRoom = new ArrayList<>();
-    private final FastClocks clocks = new FastClocks(withoutRoom::add);
+    private final List<PublishRule.Match> tooFarAhead = new ArrayList<>();
+    private final FastClocks clocks = new FastClocks(withoutRoom::add, tooFarAhead::add);
     private boolean isForbidden;
     private boolean isArrivalReliable = true;
 
@@ -92,6 +93,16 @@ class FastClocksTest {
         assertThat(send(0, 0, 3_600, 86_400)).containsExactly(0.0, 3_600.0, 86_400.0);
         assertThat(send(0, 600)).containsExactly(600.0);
         assertThat(send(0, -1e9, 60, 120)).containsExactly(-1e9, -60.0, 0.0);
+    }
+
+    @Test
+    void shouldReportAListThatIsTooFarAheadToBeMovedButNoSingleFaultyTime() throws Exception {
+        send(0, -20, -10, 86_400);
+        send(0, 3_500, 3_600);
+        assertThat(tooFarAhead).isEmpty();
+
+        send(0, 10_000, 10_100);
+        assertThat(tooFarAhead).hasSize(1);
     }
 
     @Test
