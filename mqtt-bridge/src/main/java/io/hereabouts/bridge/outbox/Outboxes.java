@@ -420,7 +420,12 @@ public final class Outboxes {
                         reason,
                         "its queue is full; see edge.buffer-bytes, edge.queue-bytes and edge.queue-messages");
             case PACKET_TOO_LARGE -> recordLoss(client, qos, reason, "they exceed the client's Maximum Packet Size");
-            case RETENTION -> recordLoss(client, qos, reason, "Kafka has deleted them; see topics.retention");
+            case RETENTION ->
+                recordLoss(
+                        client,
+                        qos,
+                        reason,
+                        "Kafka or the journal has deleted them; see topics.retention or field.journal-bytes");
             default -> metrics.dropped(reason, qos);
         }
     }
