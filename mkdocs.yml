@@ -122,6 +122,7 @@ nav:
           - reference/access-control.md
           - reference/metrics.md
           - reference/limits.md
+          - reference/recovery.md
           - reference/performance.md
   - Project:
       - project/architecture.md
