@@ -229,10 +229,10 @@ public final class RulesCommand {
                 String list = refusal.path("problems")
                         .valueStream()
                         .map(problem -> "\n  " + problem.path("reason").asText())
-                        .collect(Collectors.joining("", "", "\n"));
+                        .collect(Collectors.joining());
                 if (code.equals(ErrorCode.REMOVES_RULES.toString())) {
-                    throw new FailedException(file + " would remove these stored rules:" + list
-                            + "Nothing was stored. Give --add to keep them, or --replace to remove them.");
+                    throw new FailedException("nothing was stored, because " + file
+                            + " lacks stored rules; give --add to keep them, or --replace to remove them:" + list);
                 }
                 if (code.equals(ErrorCode.DISCARDS_DATA.toString())) {
                     confirm(file + " would discard data for good:" + list);
@@ -258,9 +258,9 @@ public final class RulesCommand {
 
         private void confirm(String losses) throws FailedException {
             if (dryRun || RulesCopy.isStandardInput(file) || !confirmation.isPossible()) {
-                throw new FailedException(losses + "Nothing was stored. Give --yes to confirm.");
+                throw new FailedException("nothing was stored, because " + losses + "\ngive --yes to confirm");
             }
-            if (!confirmation.ask(losses + "Apply it?")) {
+            if (!confirmation.ask(losses + "\nApply it?")) {
                 throw new FailedException("nothing was stored");
             }
         }

@@ -15,8 +15,8 @@ import java.util.Set;
  */
 public final class Exposure {
 
-    private static final String CHOICE = "If only trusted machines can reach it, as with 'docker run -p 127.0.0.1:…',"
-            + " set security.allow-unauthenticated=true (HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED=true)";
+    private static final String CHOICE = "If only trusted machines can reach it, or if it is a container's port that is"
+            + " published only on 127.0.0.1, set security.allow-unauthenticated=true (HEREABOUTS_SECURITY_ALLOW_UNAUTHENTICATED=true)";
 
     private static final Set<Component.Kind> WHOLE_SYSTEM = Set.of(Component.Kind.EDGE, Component.Kind.CONSOLE);
 

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * but its times advance faster than its arrivals.
  *
  * <p>Until an entity has shown its error, it gets that of its rule, which the edges {@linkplain #exchange store}. While
- * nothing is known about a rule, an entity's first message is taken to be current. The first message that cannot be
- * current ends these guesses for good, so they are not made after a restart, when many devices upload their buffers.
+ * nothing is known about a rule, an entity's first message is taken to be current, and two entities that agree give
+ * the rule its error. The first message that cannot be current ends these guesses for good, so they are not made after
+ * a restart, when many devices upload their buffers.
  *
  * <p>Only rules without a named zone are concerned, and other messages cost no lookup. Times and errors are
  * milliseconds. Thread-safe.
@@ -147,6 +148,12 @@ public final class ZoneErrors {
         }
     }
 
+    /** The error with which the first message of an entity is current. */
+    private record Guess(long clock, long error) {}
+
+    private final Cache<String, Guess> lastGuesses =
+            CacheBuilder.newBuilder().maximumSize(1_000).build();
+
     private final Cache<Long, DeviceClock> clocks =
             CacheBuilder.newBuilder().expireAfterAccess(MAX_IDLE).build();
 
@@ -257,6 +264,8 @@ public final class ZoneErrors {
             error = guess.orElse(0);
             if (guess.isEmpty()) {
                 update(rule, null, RuleClocks.WITHOUT_ERROR);
+            } else if (error != 0 && isConfirmed(rule, new Guess(key, error))) {
+                update(rule, null, new RuleClocks(error, 0));
             }
         }
         if (!hasRoom && seen.orElse(error) != error) {
@@ -266,6 +275,12 @@ public final class ZoneErrors {
             onError.accept(error);
         }
         return error;
+    }
+
+    /** Notes a guess, and returns whether the rule's previous guess was the same error of another entity. */
+    private boolean isConfirmed(PublishRule.Match rule, Guess guess) {
+        Guess last = lastGuesses.asMap().put(rule.clocks(), guess);
+        return last != null && last.error == guess.error && last.clock != guess.clock;
     }
 
     private void update(PublishRule.Match rule, @Nullable RuleClocks before, RuleClocks after) {

@@ -37,6 +37,16 @@ class ZoneErrorsTest {
     }
 
     @Test
+    void shouldCorrectABufferThatFollowsTheFirstMessagesOfTwoEntities() throws Exception {
+        send("a", 0, AUSTIN);
+        send("b", 0, AUSTIN);
+
+        assertThat(send("buffered", 1, AUSTIN - 2_400)).isEqualTo(-2_400);
+        assertThat(send("buffered", 1, AUSTIN + 1)).isEqualTo(1);
+        assertThat(send("a", 1, AUSTIN - 600)).isEqualTo(-600);
+    }
+
+    @Test
     void shouldCorrectTheFirstMessageOfAnotherEntityOnlyIfItHasTheSameError() throws Exception {
         send("a", 0, AUSTIN);
         send("a", 30, AUSTIN + 30);

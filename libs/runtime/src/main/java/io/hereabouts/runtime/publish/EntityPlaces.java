@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Decides where a message is that has no location, and whose entity is a point of the world model. Edges, replays and
  * sources share this rule.
  *
- * <p>The message is where the latest state shows its entity. That is the point, unless the entity has reported a
- * position, like a van that was imported at its depot. Live and replayed positions count separately. The place is
- * {@linkplain ReportedLocation#NOT_MEASURED no fix}. Thread-safe if the two functions are.
+ * <p>The message is at the point, unless the entity has reported a position, like a van that was imported at its depot.
+ * Then it is at the newest fix, even if the tracker holds that back as a possible stray fix. Live and replayed
+ * positions count separately. The place is {@linkplain ReportedLocation#NOT_MEASURED no fix}. Thread-safe if the
+ * two functions are.
  */
 public final class EntityPlaces {
 
