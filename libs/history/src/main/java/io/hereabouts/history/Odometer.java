@@ -1,6 +1,7 @@
 package io.hereabouts.history;
 
 import io.hereabouts.history.Timeline.Point;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ final class Odometer {
     /** A fix this far from the mean is no jitter, whatever the next fixes are. */
     private static final double CERTAIN_METRES = 3 * JITTER_METRES;
 
-    /** 200 km/h. Faster movement counts too, unless it is also a sharp detour. */
-    private static final double SUSPICIOUS_METRES_PER_MILLI = 200.0 / 3_600;
+    /** In km/h. Faster movement counts too, unless it is also a sharp detour. */
+    private static final double SUSPICIOUS_SPEED = 200;
 
     /** The way through a fix is a sharp detour if it is so many times as long as the direct way. */
     private static final double SHARP_DETOUR = 1.5;
@@ -100,15 +101,25 @@ final class Odometer {
         double there = metres(before, fix);
         double back = metres(fix, after);
         double direct = metres(before, after);
-        boolean mayBeTrip = there >= MIN_TRIP_METRES && millis(before, after) >= MIN_TRIP_MILLIS;
+        boolean mayBeTrip = there >= MIN_TRIP_METRES && (mayBeFast(fix) || millis(before, after) >= MIN_TRIP_MILLIS);
         return (!mayBeTrip && direct <= 2 * JITTER_METRES && Math.min(there, back) > 2 * JITTER_METRES)
                 || (there + back > SHARP_DETOUR * direct
-                        && there + back > SUSPICIOUS_METRES_PER_MILLI * millis(before, after));
+                        && there + back > suspiciousSpeed(fix) * millis(before, after));
     }
 
     /** Returns whether the first or the last leg of a track is much faster than the leg beside it. */
     private static boolean isStrayEnd(Point end, Point second, Point third) {
-        return speed(end, second) > SUSPICIOUS_METRES_PER_MILLI + 2 * speed(second, third);
+        return speed(end, second) > suspiciousSpeed(end) + 2 * speed(second, third);
+    }
+
+    /** Returns whether {@code max-speed} is above its default or off, as for an aircraft. */
+    private static boolean mayBeFast(Point fix) {
+        return fix.strayRule().maxSpeed() > StrayRule.DEFAULT.maxSpeed();
+    }
+
+    /** Returns the meters per millisecond above which the way through a fix is suspicious. */
+    private static double suspiciousSpeed(Point fix) {
+        return (mayBeFast(fix) ? fix.strayRule().maxSpeed() : SUSPICIOUS_SPEED) / 3_600;
     }
 
     /**

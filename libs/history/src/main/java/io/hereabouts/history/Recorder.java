@@ -4,6 +4,7 @@ import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 import static java.util.Objects.requireNonNull;
 
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
@@ -70,8 +71,8 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     private final Feed events;
     private final Counter trims;
 
-    /** The rules that this recorder has last stored in the database. Only the maintenance thread uses this field. */
-    private List<HistoryRule> storedRules = List.of();
+    /** The digest of the rules that this recorder has last stored. Only the maintenance thread uses this field. */
+    private String storedDigest = "";
 
     private Instant nextExpiry = Instant.EPOCH;
 
@@ -118,9 +119,9 @@ public final class Recorder implements HealthCheck, AutoCloseable {
      * Returns the history rules, and one for the positions. Of several rules with the same topic filter, the longest
      * {@code keep} counts.
      */
-    private List<HistoryRule> currentRules() {
+    private List<HistoryRule> historyRules(RuleSet document) {
         SortedMap<String, HistoryRule> byFilter = new TreeMap<>();
-        for (HistoryRule rule : rules.current().rules().history()) {
+        for (HistoryRule rule : document.history()) {
             byFilter.merge(
                     rule.topic().value(), rule, BinaryOperator.maxBy(Comparator.comparingInt(HistoryRule::keepDays)));
         }
@@ -135,7 +136,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     private void reconcile() throws HistoryException, ExecutionException, InterruptedException {
         TopicCatalogue current = config.topics().at(generations.now().current());
         events.follow(describe(current.events(), current.eventRecorderGroup(), List.of(eventsRule)), () -> false);
-        List<HistoryRule> wanted = currentRules();
+        List<HistoryRule> wanted = historyRules(rules.current().rules());
         if (wanted.isEmpty()) {
             messages.close();
             messages.monitor.onProgress(Optional.empty());
@@ -186,14 +187,18 @@ public final class Recorder implements HealthCheck, AutoCloseable {
 
     /** Stores changed rules, and then deletes what has expired by these rules, in short transactions. */
     private void maintain() throws HistoryException, InterruptedException {
-        List<HistoryRule> wanted =
-                Stream.concat(currentRules().stream(), Stream.of(eventsRule)).toList();
+        RuleSet document = rules.current().rules();
+        List<HistoryRule> wanted = Stream.concat(historyRules(document).stream(), Stream.of(eventsRule))
+                .toList();
         Instant now = Instant.now();
-        if (wanted.equals(storedRules) && MONOTONIC.instant().isBefore(nextExpiry)) {
+        if (document.digest().equals(storedDigest) && MONOTONIC.instant().isBefore(nextExpiry)) {
             return;
         }
-        database.write(sql -> Recording.replaceAll(sql, wanted));
-        storedRules = wanted;
+        database.write(sql -> {
+            Recording.replaceAll(sql, wanted);
+            MaxSpeeds.replaceAll(sql, document.collections());
+        });
+        storedDigest = document.digest();
         nextExpiry = MONOTONIC.instant().plus(EXPIRY_INTERVAL);
         deleteExpired(database, now);
         TopicCatalogue current = config.topics().at(generations.now().current());

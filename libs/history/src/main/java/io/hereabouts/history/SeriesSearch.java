@@ -14,6 +14,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.event.MessageTime;
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
@@ -79,6 +80,7 @@ final class SeriesSearch {
     private final SeriesKind kind;
     private final Predicate<MessageSegment> segments;
     private final MeasureReader reader;
+    private final MaxSpeeds speeds;
     private final Map<String, Timeline> timelines = new TreeMap<>();
     private final Map<String, String> sharedTopics = new HashMap<>();
 
@@ -110,7 +112,8 @@ final class SeriesSearch {
             MessageSelection messages,
             Measure measure,
             SeriesKind kind,
-            Predicate<MessageSegment> segments) {
+            Predicate<MessageSegment> segments)
+            throws SQLException {
         this.sql = sql;
         this.scope = scope;
         this.messages = messages;
@@ -118,6 +121,7 @@ final class SeriesSearch {
         this.kind = kind;
         this.segments = segments;
         this.reader = new MeasureReader(measure);
+        this.speeds = MaxSpeeds.load(sql);
     }
 
     Series summarize(Steps steps, Instant now) throws SQLException {
@@ -401,7 +405,7 @@ final class SeriesSearch {
         Area area = messages.area();
         boolean counts = (area == null || area.covers(location))
                 && values.passes(row.getString(5), topic, requireNonNullElse(jsonOf(row), ""));
-        return point(row, counts ? 1 : 0, null);
+        return point(row, counts ? 1 : 0, null, speeds.ruleFor(topic));
     }
 
     /** Returns the effect of a message on its entity's value, or null if the message leaves the value as it is. */
@@ -451,6 +455,10 @@ final class SeriesSearch {
     }
 
     private Point point(ResultSet row, double value, @Nullable String topic) throws SQLException {
+        return point(row, value, topic, StrayRule.OFF);
+    }
+
+    private Point point(ResultSet row, double value, @Nullable String topic, StrayRule strayRule) throws SQLException {
         // Sharing the topic names keeps a point small.
         String shared = topic == null ? null : share(topic);
         return new Point(
@@ -462,7 +470,8 @@ final class SeriesSearch {
                 value,
                 shared,
                 row.getDouble(2),
-                row.getDouble(3));
+                row.getDouble(3),
+                strayRule);
     }
 
     private String share(String topic) {

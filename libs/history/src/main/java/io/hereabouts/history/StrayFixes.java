@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the recorded fixes that the default {@link StrayRule} has discarded, so that tracks and distances agree with
- * the events. The fixes stay in the tables. Stateless.
+ * Finds the recorded fixes that the {@link StrayRule} of their topic name discards, so that queries agree with the
+ * events. The fixes stay in the tables. Stateless.
  */
 final class StrayFixes {
 
@@ -25,6 +25,8 @@ final class StrayFixes {
 
     /** How far from a page those fixes can be. */
     private static final Duration REACH = Duration.ofDays(1);
+
+    private static final String COLUMNS = "time, arrived, kafka_offset, lon, lat, topic";
 
     private static final Comparator<Point> ORDER =
             Comparator.comparingLong(Point::time).thenComparingLong(Point::offset);
@@ -46,7 +48,7 @@ final class StrayFixes {
                 end++;
             }
             boolean isStray = end < fixes.size()
-                    && StrayRule.DEFAULT.isStray(before, fix, positionOf(fixes.get(end)))
+                    && fixes.get(start).strayRule().isStray(before, fix, positionOf(fixes.get(end)))
                     && fixes.get(end).arrived() - fixes.get(start).arrived() < StrayRule.waitMillis(before, fix);
             if (!isStray) {
                 kept.addAll(fixes.subList(start, end));
@@ -83,30 +85,31 @@ final class StrayFixes {
     private static List<Point> read(Sql sql, EntityId entity, List<TrackPoint> page) throws SQLException {
         Instant first = page.getFirst().time();
         Instant last = page.getLast().time();
+        MaxSpeeds speeds = MaxSpeeds.load(sql);
         List<Point> fixes = new ArrayList<>();
         TimeRange earlier = new TimeRange(first.minus(REACH), first);
-        read(sql, entity, earlier, "ORDER BY time DESC, kafka_offset DESC LIMIT " + NEIGHBORS, fixes);
+        read(sql, speeds, entity, earlier, "ORDER BY time DESC, kafka_offset DESC LIMIT " + NEIGHBORS, fixes);
         // The limit bounds the work if very many fixes have the same time.
         TimeRange own = new TimeRange(first, last.plusMillis(1));
-        read(sql, entity, own, "ORDER BY time, kafka_offset LIMIT " + (page.size() + 2 * NEIGHBORS), fixes);
+        read(sql, speeds, entity, own, "ORDER BY time, kafka_offset LIMIT " + (page.size() + 2 * NEIGHBORS), fixes);
         TimeRange later = new TimeRange(own.to(), last.plus(REACH));
-        read(sql, entity, later, "ORDER BY time, kafka_offset LIMIT " + NEIGHBORS, fixes);
+        read(sql, speeds, entity, later, "ORDER BY time, kafka_offset LIMIT " + NEIGHBORS, fixes);
         fixes.sort(ORDER);
         return fixes;
     }
 
-    private static void read(Sql sql, EntityId entity, TimeRange range, String order, List<Point> out)
+    private static void read(Sql sql, MaxSpeeds speeds, EntityId entity, TimeRange range, String order, List<Point> out)
             throws SQLException {
         for (MessageSegment segment : MessageSegment.during(sql, range)) {
-            Select query = new Select("time, arrived, kafka_offset, lon, lat", segment.table())
+            Select query = new Select(COLUMNS, segment.table())
                     .where("entity = ? AND lon IS NOT NULL", entity.value())
                     .during(range)
                     .then(order);
-            out.addAll(sql.list(query, row -> pointOf(sql, row, segment)));
+            out.addAll(sql.list(query, row -> pointOf(sql, speeds, row, segment)));
         }
     }
 
-    private static Point pointOf(Sql sql, ResultSet row, MessageSegment segment) throws SQLException {
+    private static Point pointOf(Sql sql, MaxSpeeds speeds, ResultSet row, MessageSegment segment) throws SQLException {
         return new Point(
                 sql.time(row, 1).toEpochMilli(),
                 sql.time(row, 2).toEpochMilli(),
@@ -116,7 +119,8 @@ final class StrayFixes {
                 /* value= */ 1,
                 /* topic= */ null,
                 row.getDouble(4),
-                row.getDouble(5));
+                row.getDouble(5),
+                speeds.ruleFor(row.getString(6)));
     }
 
     private static LastFix positionOf(Point fix) {

@@ -1,6 +1,7 @@
 package io.hereabouts.history;
 
 import com.google.common.collect.Sets;
+import io.hereabouts.model.event.StrayRule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ final class Timeline {
      * @param value NaN if the message ends the value
      * @param topic a point without a value ends only a value from this topic name; null ends any value
      * @param lon with {@code lat}, the location of the message; only a distance reads it
+     * @param strayRule decides whether that location is a stray fix
      */
     record Point(
             long time,
@@ -39,7 +41,8 @@ final class Timeline {
             double value,
             @Nullable String topic,
             double lon,
-            double lat) {
+            double lat,
+            StrayRule strayRule) {
 
         boolean hasValue() {
             return !Double.isNaN(value);
@@ -171,7 +174,16 @@ final class Timeline {
     /** @param topic the topic name of the removed item; null if the entity was removed */
     private static Start removal(long time, @Nullable String topic) {
         Point end = new Point(
-                time, time, Long.MAX_VALUE, /* replayed= */ false, /* isItem= */ false, Double.NaN, topic, 0, 0);
+                time,
+                time,
+                Long.MAX_VALUE,
+                /* replayed= */ false,
+                /* isItem= */ false,
+                Double.NaN,
+                topic,
+                0,
+                0,
+                StrayRule.OFF);
         return new Start(time, end, /* isItemRemoval= */ topic != null);
     }
 

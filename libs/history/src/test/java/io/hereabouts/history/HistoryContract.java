@@ -44,6 +44,7 @@ import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Circle;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.LonLat;
@@ -51,6 +52,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateAlarm;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
@@ -139,6 +141,7 @@ abstract class HistoryContract {
                     "recordings",
                     "checkpoints",
                     "gaps",
+                    "max_speeds",
                     "erasures",
                     "removals",
                     "visits",
@@ -2110,6 +2113,34 @@ abstract class HistoryContract {
         for (int limit : List.of(1, 2, 3, 100)) {
             assertThat(track(VAN, TimeRange.ALL, limit)).map(TrackPoint::json).containsExactly("0", "1", "3", "4", "5");
         }
+    }
+
+    @Test
+    void shouldKeepTheWholeTrackOfAnAircraftByTheLowestSpeedOfItsCollections() throws Exception {
+        Partition log = new Partition();
+        List<Integer> kilometres = List.of(0, 12, 24, 36, 24, 12, 0);
+        for (int i = 0; i < kilometres.size(); i++) {
+            drive(log, VAN, i, kilometres.get(i), "{}");
+        }
+        log.recordWith(FLEET);
+
+        for (String fast : List.of("max-speed: off", "max-speed: 900")) {
+            useCollections(fast, "topic: 'bikes/#'");
+            assertThat(payloads(VAN)).hasSize(7);
+            assertThat(kilometres(series(0, 60, DISTANCE, HOURS))).isCloseTo(72, within(1e-6));
+
+            useCollections(fast, "topic: 'fleet/#'");
+            assertThat(payloads(VAN)).hasSize(6);
+            assertThat(kilometres(series(0, 60, DISTANCE, HOURS))).isCloseTo(48, within(1e-6));
+        }
+    }
+
+    /** Stores the speeds of two collections that have these keys. */
+    private void useCollections(String first, String second) throws Exception {
+        String text = "collections: {a: {%1$s, %2$s}, b: {%1$s, %3$s}}"
+                .formatted("geofences: {stages: [{categories: [site]}]}", first, second);
+        RuleSet rules = RuleSet.parse(text, DescriptorLimits.DEFAULT);
+        database.write(sql -> MaxSpeeds.replaceAll(sql, rules.collections()));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.hereabouts.history.Timeline.Point;
+import io.hereabouts.model.event.StrayRule;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ class OdometerTest {
     private static final int NIGHT_SECONDS = 12 * 3_600;
 
     private final List<Point> fixes = new ArrayList<>();
+    private StrayRule rule = StrayRule.DEFAULT;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 120, 3_600})
@@ -107,10 +109,22 @@ class OdometerTest {
         assertThat(StrayFixes.without(fixes)).isEqualTo(fixes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"300, false", "900, true", "Infinity, true"})
+    void shouldCountTheTurnOfAnAircraftOnlyWithinItsMaxSpeed(double maxSpeed, boolean counts) {
+        rule = new StrayRule(maxSpeed);
+        int time = 0;
+        for (int east : List.of(0, 12_000, 24_000, 36_000, 24_000, 12_000, 0)) {
+            add(time += 60, east, 0);
+        }
+
+        assertThat(metres()).isCloseTo(counts ? 72_000 : 48_000, within(1.0));
+    }
+
     private void add(double seconds, double east, double north) {
         long time = Math.round(seconds * 1_000);
         double lon = Math.IEEEremainder(180 + Math.toDegrees(east / 6_378_137), 360);
-        fixes.add(new Point(time, time, fixes.size(), false, false, 1, null, lon, north / 110_574));
+        fixes.add(new Point(time, time, fixes.size(), false, false, 1, null, lon, north / 110_574, rule));
     }
 
     private double metres() {

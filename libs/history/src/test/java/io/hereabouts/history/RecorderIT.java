@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
@@ -73,8 +74,13 @@ class RecorderIT {
         assertThat(postgis.sql("SELECT count(*) FROM history.messages"))
                 .as("positions need no rule")
                 .isEqualTo("" + VANS);
-        started.add(new RulesStore(kafka, topics)).set("history: {fleet: {topic: 'fleet/#'}}", "");
+        started.add(new RulesStore(kafka, topics)).set("""
+                history: {fleet: {topic: 'fleet/#'}}
+                collections: {sites: {geofences: {stages: [{categories: [site]}]}, max-speed: off}}
+                """, "");
         await().atMost(TIMEOUT).until(() -> !coverage(database).rules().isEmpty());
+        await().atMost(TIMEOUT)
+                .until(() -> database.read(MaxSpeeds::load).ruleFor("fleet/1").equals(StrayRule.OFF));
         awaitRecorded(database);
         assertThat(postgis.sql("SELECT count(*) FROM history.messages")).isEqualTo("" + VANS);
 

@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.time.Instant;
@@ -16,10 +17,16 @@ public final class RecorderWithoutKafka implements BatchWriter.Listener {
     private final BatchWriter publicationWriter;
     private final BatchWriter eventWriter;
 
-    public RecorderWithoutKafka(HistoryDatabase database, List<HistoryRule> rules) throws HistoryException {
-        database.write(sql -> Recording.replaceAll(sql, rules));
-        publicationWriter = writer(database, "publications", rules);
+    public RecorderWithoutKafka(HistoryDatabase database, RuleSet rules) throws HistoryException {
+        database.write(sql -> Recording.replaceAll(sql, rules.history()));
+        useCollections(database, rules);
+        publicationWriter = writer(database, "publications", rules.history());
         eventWriter = writer(database, "events", List.of(ALL_EVENTS));
+    }
+
+    /** Lets queries find stray fixes by the speeds of these rules. */
+    public static void useCollections(HistoryDatabase database, RuleSet rules) throws HistoryException {
+        database.write(sql -> MaxSpeeds.replaceAll(sql, rules.collections()));
     }
 
     private BatchWriter writer(HistoryDatabase database, String topic, List<HistoryRule> rules)

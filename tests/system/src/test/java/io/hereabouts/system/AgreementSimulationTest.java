@@ -111,7 +111,7 @@ class AgreementSimulationTest implements Agreement.Api {
         aggregator = new AggregatorDriver(tracker, directory.resolve("aggregator"));
         console = new StateWithoutKafka(tracker.world);
         database = openHistory(directory.resolve("history"));
-        recorder = new RecorderWithoutKafka(database, rules().history());
+        recorder = new RecorderWithoutKafka(database, rules());
     }
 
     HistoryDatabase openHistory(Path directory) {
@@ -262,7 +262,9 @@ class AgreementSimulationTest implements Agreement.Api {
     @Test
     void shouldAgreeWithTheTripWithoutItsStrayFixes() throws Exception {
         tracker.detectStrayFixes();
-        tracker.useRules(Town.rules(MAX_AGE, ITEM_AGE, stateAlarms).replaceAll(",\\s+max-speed: off", ""));
+        String rules = Town.rules(MAX_AGE, ITEM_AGE, stateAlarms).replaceAll(",\\s+max-speed: off", "");
+        tracker.useRules(rules);
+        RecorderWithoutKafka.useCollections(database, RuleSet.parse(rules, DescriptorLimits.DEFAULT));
         Random random = new Random(1);
         long start = now().getEpochSecond();
         List<Long> times = new ArrayList<>();

@@ -75,7 +75,7 @@ class FeedOmissionAgreementTest implements Agreement.Api {
         aggregator = new AggregatorDriver(tracker, directory.resolve("aggregator"));
         console = new StateWithoutKafka(tracker.world);
         database = HistoryDatabase.embedded(directory.resolve("history"));
-        recorder = new RecorderWithoutKafka(database, rules.history());
+        recorder = new RecorderWithoutKafka(database, rules);
         feed = new SourceWithoutKafka(MAPPING, rules);
     }
 

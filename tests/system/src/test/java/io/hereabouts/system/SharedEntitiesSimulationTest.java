@@ -73,7 +73,7 @@ class SharedEntitiesSimulationTest {
         tracker.addSite("depot/1", "POLYGON ((8 49, 9 49, 9 50, 8 50, 8 49))");
         tracker.useRules(RULES);
         database = HistoryDatabase.embedded(directory.resolve("history"));
-        recorder = new RecorderWithoutKafka(database, rules.history());
+        recorder = new RecorderWithoutKafka(database, rules);
         feed = source("feed", "delay");
     }
 
