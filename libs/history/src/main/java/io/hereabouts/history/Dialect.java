@@ -56,6 +56,13 @@ sealed interface Dialect permits PostgisDialect, SqliteDialect {
     /** Returns the name of the hidden column by which a row is found at once, within one statement. */
     String rowId();
 
+    /**
+     * Returns a clause that joins each row on its left with the rows of a table that a search finds for that row.
+     *
+     * @param search what follows {@code WHERE}, which can read the columns on the left and have a {@code LIMIT}
+     */
+    String joinEach(String table, String search);
+
     /** Returns a statement that deletes {@code limit} rows that satisfy a condition, or all if there are fewer. */
     String deleteAtMost(int limit, String table, String condition);
 

@@ -19,13 +19,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -208,33 +205,14 @@ public final class HistoryQueries {
     }
 
     /**
-     * Returns the entities that had a fix in an area, ordered by id.
+     * Returns the entities that had a fix in an area, ordered by id. A stray fix lists no entity, and is neither its
+     * first nor its last fix. A page can have fewer entities than the limit, but is empty only at the end.
      *
      * @param after the last entity id of the previous page
      */
     public HistoryPage<Presence> entities(Area area, TimeRange range, @Nullable String after, int limit)
             throws HistoryException {
-        return database.read(sql -> {
-            NavigableMap<String, LongSummaryStatistics> found = new TreeMap<>();
-            new MessageSelection(range, null, area, null).scan(sql, scope, segment -> true, "entity", row -> {
-                String entity = row.getString(5);
-                if (after == null || entity.compareTo(after) > 0) {
-                    found.computeIfAbsent(entity, id -> new LongSummaryStatistics())
-                            .accept(sql.time(row, 1).toEpochMilli());
-                    if (found.size() > limit + 1) {
-                        found.pollLastEntry();
-                    }
-                }
-                return true;
-            });
-            List<Presence> entities = new ArrayList<>();
-            found.forEach((entity, times) -> entities.add(new Presence(
-                    entity,
-                    Instant.ofEpochMilli(times.getMin()),
-                    Instant.ofEpochMilli(times.getMax()),
-                    times.getCount())));
-            return HistoryPage.first(limit, entities);
-        });
+        return database.read(sql -> new PresenceSearch(sql, scope, area, range).page(after, limit));
     }
 
     /**

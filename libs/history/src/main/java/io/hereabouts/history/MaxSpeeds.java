@@ -37,6 +37,14 @@ final class MaxSpeeds {
         return new MaxSpeeds(areDefault ? List.of() : speeds);
     }
 
+    /** Returns a rule by which every fix is a jump that is one by the rule of its topic name. */
+    StrayRule slowest() {
+        double lowest = slowestFirst.isEmpty()
+                ? Double.POSITIVE_INFINITY
+                : slowestFirst.getFirst().rule.maxSpeed();
+        return new StrayRule(Math.min(lowest, StrayRule.DEFAULT.maxSpeed()));
+    }
+
     /** Returns the rule with the lowest speed of the collections that select a topic name, or else the default. */
     StrayRule ruleFor(String topic) {
         for (TopicSpeed each : slowestFirst) {

@@ -160,6 +160,11 @@ final class PostgisDialect implements Dialect {
     }
 
     @Override
+    public String joinEach(String table, String search) {
+        return "CROSS JOIN LATERAL (SELECT * FROM %s WHERE %s) joined".formatted(table, search);
+    }
+
+    @Override
     public String deleteAtMost(int limit, String table, String condition) {
         // Without FOR UPDATE, rows that another transaction is deleting would count toward the limit.
         return "DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$s LIMIT %3$s FOR UPDATE))"

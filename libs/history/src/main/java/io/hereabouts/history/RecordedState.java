@@ -59,6 +59,17 @@ final class RecordedState {
                 : known;
     }
 
+    /** Returns the newest fix of the added messages, without those of removed items. */
+    @Nullable
+    StateFix fix() {
+        return fix;
+    }
+
+    /** Replaces a stray fix with the fix before it. The values of its message remain. */
+    void replaceFix(Timeline.Point before) {
+        fix = new StateFix(before.lon(), before.lat(), /* accuracy= */ 0f, before.time());
+    }
+
     private @Nullable StateFix lastFix() {
         return fix != null && fixOfRemoved != null && fixOfRemoved.getTime() >= fix.getTime() ? fixOfRemoved : fix;
     }

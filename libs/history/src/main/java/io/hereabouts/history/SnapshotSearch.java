@@ -6,14 +6,17 @@ import static java.util.Objects.requireNonNullElseGet;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.hereabouts.history.StrayFixes.EntityFix;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.event.LastFix;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateAlarm;
+import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -163,6 +166,7 @@ final class SnapshotSearch {
         }
         addItems();
         readOlderFixes(entities);
+        replaceStrayFixes();
         List<String> devices =
                 entities.stream().filter(each -> !items.contains(each)).toList();
         readAlerts(devices, new Kinds("events", ALERT, IS_ALERT, Order.EVENT_TIME));
@@ -173,6 +177,24 @@ final class SnapshotSearch {
             readVisits(devices, inside.value(), /* byArrival= */ false);
             readVisits(List.copyOf(items), inside.value(), /* byArrival= */ true);
         }
+    }
+
+    private void replaceStrayFixes() throws SQLException {
+        List<EntityFix> fixes = new ArrayList<>();
+        states.forEach((source, state) -> {
+            StateFix fix = state.fix();
+            if (fix != null) {
+                LastFix position = new LastFix(fix.getLon(), fix.getLat(), fix.getTime());
+                fixes.add(new EntityFix(source.entity, source.isReplayed, position));
+            }
+        });
+        StrayFixes.among(sql, fixes).forEach((stray, before) -> {
+            Source source = new Source(stray.entity(), stray.replayed());
+            // The first fix of an entity that was forgotten is no jump.
+            if (!wasForgotten(source, Instant.ofEpochMilli(before.time()), Instant.ofEpochMilli(before.arrived()))) {
+                state(source).replaceFix(before);
+            }
+        });
     }
 
     private RecordedState state(Source source) {

@@ -163,6 +163,11 @@ final class SqliteDialect implements Dialect {
     }
 
     @Override
+    public String joinEach(String table, String search) {
+        return "CROSS JOIN %1$s ON %1$s.rowid IN (SELECT rowid FROM %1$s WHERE %2$s)".formatted(table, search);
+    }
+
+    @Override
     public String deleteAtMost(int limit, String table, String condition) {
         return "DELETE FROM %1$s WHERE rowid IN (SELECT rowid FROM %1$s WHERE %2$s LIMIT %3$s)"
                 .formatted(table, condition, limit);

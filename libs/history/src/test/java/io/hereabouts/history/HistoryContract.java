@@ -896,7 +896,8 @@ abstract class HistoryContract {
             Instant time =
                     NOON.plusSeconds(600L * (i / 10 - random.nextInt(18))).plusMillis(isObject ? 0 : 1);
             String payload = isObject ? payloads.get(random.nextInt(5)).formatted(i) : "off";
-            Publication publication = fix("fleet/" + random.nextInt(2), time, i / 100.0, payload);
+            // Within 334 m, no fix is a stray fix.
+            Publication publication = fix("fleet/" + random.nextInt(2), time, i / 1e6, payload);
             if (random.nextInt(9) > 0) {
                 publication.put("location", null);
             }
@@ -2113,6 +2114,59 @@ abstract class HistoryContract {
         for (int limit : List.of(1, 2, 3, 100)) {
             assertThat(track(VAN, TimeRange.ALL, limit)).map(TrackPoint::json).containsExactly("0", "1", "3", "4", "5");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldGiveAPastStateThePositionOfTheTrackAndTheValuesOfAStrayFix(boolean isReplayed) throws Exception {
+        Partition log = new Partition();
+        int[] longitudes = {1, 1, 2, -1, 1, 3, 3, 9};
+        for (int i = 0; i < longitudes.length; i++) {
+            Instant time = NOON.plusSeconds(10L * i);
+            // Two sensors send each fix, and the second one a little later.
+            for (int millis : List.of(0, 5)) {
+                Publication fix = fix("fleet/7", time.plusMillis(millis), longitudes[i], String.valueOf(i));
+                log.add(time, VAN, isReplayed ? replayed(fix, "") : fix);
+            }
+        }
+        log.recordWith(FLEET);
+
+        assertThat(IntStream.range(0, longitudes.length).boxed())
+                .map(i -> requireNonNull(stateAt(NOON.plusSeconds(10L * i + 1)).get(VAN))
+                        .getFix()
+                        .getLon())
+                .containsExactly(1.0, 1.0, 1.0, 1.0, 1.0, 3.0, 3.0, 9.0);
+        assertThat(valuesAt(NOON.plusSeconds(21))).containsExactly("2");
+
+        useCollections("max-speed: off", "max-speed: off");
+        assertThat(requireNonNull(stateAt(NOON.plusSeconds(21)).get(VAN))
+                        .getFix()
+                        .getLon())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldListNoEntityInAnAreaForItsStrayFixes() throws Exception {
+        Map<String, List<Integer>> longitudes = Map.of(
+                "van/1", List.of(1, 1, 2, 1),
+                "van/2", List.of(1, 2, 1, 1, 2, 2, 1, 1, 2, 1),
+                "van/3", IntStream.range(0, 61).mapToObj(i -> i % 3 == 2 ? 2 : 1).toList(),
+                "van/4", List.of(2));
+        Partition log = new Partition();
+        longitudes.forEach((van, track) -> {
+            for (int i = 0; i < track.size(); i++) {
+                log.add(minute(i), van, fix("fleet/7", minute(i), track.get(i), "{}"));
+            }
+        });
+        log.recordWith(FLEET);
+        Circle yard = new Circle(new Location(2, 0), 100);
+        Presence second = new Presence("van/2", minute(4), minute(5), 2);
+        Presence fourth = new Presence("van/4", NOON, NOON, 1);
+
+        assertThat(queries.entities(yard, TimeRange.ALL, null, 9).items()).containsExactly(second, fourth);
+        assertThat(queries.entities(yard, TimeRange.ALL, null, 1)).isEqualTo(new HistoryPage<>(List.of(second), true));
+        assertThat(queries.entities(yard, TimeRange.ALL, "van/2", 1))
+                .isEqualTo(new HistoryPage<>(List.of(fourth), false));
     }
 
     @Test

@@ -293,6 +293,13 @@ class AgreementSimulationTest implements Agreement.Api {
                             .items())
                     .map(point -> point.time().getEpochSecond())
                     .isEqualTo(times);
+            // The stray fix of this second was at 13.43.
+            String atStray = Instant.ofEpochSecond(begin + 10).toString();
+            assertThat(state(Map.of("at", atStray, "prefix", "van/2"))
+                            .findValue("coordinates")
+                            .get(0)
+                            .asDouble())
+                    .isIn(13.405, 13.408);
         }
     }
 
