@@ -27,6 +27,19 @@ const sites = (...stages) => ({ geofences: { stages } });
 /** Returns the rule that a form saves after the user has typed into some of its fields. */
 const edited = (fields, keys, typed) => keysFrom(fields, { ...valuesIn(fields, keys), ...typed }, keys);
 
+describe('the highest speed of a collection', () => {
+    const { fields } = FORMS.sites;
+
+    it('is a number or off', () => {
+        assert.deepEqual(edited(fields, {}, { 'max-speed': '900' }), { 'max-speed': 900 });
+        assert.deepEqual(edited(fields, {}, { 'max-speed': 'off' }), { 'max-speed': 'off' });
+    });
+
+    it('shows off also if the rule was written in YAML', () => {
+        assert.equal(valuesIn(fields, { 'max-speed': false })['max-speed'], 'off');
+    });
+});
+
 describe('the time inside a location', () => {
     const location = { lon: '/x', lat: '/y' };
 

@@ -75,6 +75,8 @@ export const OPERATIONS = { sum: 'sum', mean: 'mean', min: 'minimum', max: 'maxi
 const TYPES = {
     text: { read: scalar, write: (text) => text },
     number: { read: scalar, write: numeric },
+    // YAML reads an unquoted off as false.
+    numberOrOff: { read: (value) => (value === false ? 'off' : scalar(value)), write: numeric },
     // A mapping is edited as JSON. Any other text stays a text, which the server accepts as a name or refuses.
     mapping: {
         read: (value) => (isMapping(value) ? JSON.stringify(value) : scalar(value)),
@@ -179,7 +181,7 @@ const COLLECTION_DETAILS = [
     {
         name: 'max-speed',
         label: 'Highest possible speed, in km/h',
-        type: 'number',
+        type: 'numberOrOff',
         placeholder: '300',
         hint: 'A faster jump of over 500 m waits for the next fix. Enter off to let no fix wait.',
         isRare: true,
