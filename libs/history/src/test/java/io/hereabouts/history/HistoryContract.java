@@ -2012,6 +2012,23 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldTellWhetherANewRuleWouldShortenTheKeepOfPositions() throws Exception {
+        TopicFilter bikes = TopicFilter.parse("bikes/#");
+        assertThat(queries.mayKeepPositionsLonger(bikes, 1)).isFalse();
+
+        new Partition()
+                .add(NOON, VAN, fix("fleet/7", NOON, 1, "0"))
+                .add(NOON, "bike/1", fix("bikes/1", NOON, 1, "1"))
+                .recordWith(POSITIONS, FLEET);
+
+        assertThat(queries.mayKeepPositionsLonger(bikes, 29)).isTrue();
+        assertThat(queries.mayKeepPositionsLonger(bikes, 30)).isFalse();
+        assertThat(queries.mayKeepPositionsLonger(TopicFilter.parse("fleet/7"), 1))
+                .as("a rule has recorded this position")
+                .isFalse();
+    }
+
+    @Test
     void shouldEraseAndLimitPositionsLikeOtherMessages() throws Exception {
         new Partition()
                 .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))

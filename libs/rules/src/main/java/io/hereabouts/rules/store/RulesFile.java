@@ -90,7 +90,8 @@ public record RulesFile(Path path, Duration reload, DescriptorLimits limits) {
         var losses = DiscardedData.of(
                 store.versions().stream().map(RulesVersion::text).toList(),
                 text,
-                () -> withBacklog(store.newest(), kafka, topics));
+                () -> withBacklog(store.newest(), kafka, topics),
+                DiscardedData.Positions.UNKNOWN);
         if (!losses.isEmpty()) {
             boolean hasBacklog = losses.stream().anyMatch(loss -> loss.path().startsWith("webhooks."));
             throw new InvalidDocumentException(InvalidDocumentException.describe(losses)
