@@ -127,7 +127,11 @@ final class EdgeChecks {
         Events.Preview preview = events.preview(subscription, fix);
         if (!preview.events().isEmpty()) {
             String detected = preview.events().stream().map(Event::toString).collect(Collectors.joining(", "));
-            return Step.of(Check.EVENTS, true, "the message causes the event " + detected);
+            String wait = preview.waits()
+                    ? ", but only after a wait of up to 90 s, and not if the next fix returns, because its position"
+                            + " jumps at more than max-speed"
+                    : "";
+            return Step.of(Check.EVENTS, true, "the message causes the event " + detected + wait);
         }
         if (subscription.constraint().geofence() instanceof Geofence.AroundEntity around
                 && around.entity().equals(probe.entity())) {

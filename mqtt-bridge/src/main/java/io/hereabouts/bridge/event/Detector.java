@@ -304,13 +304,25 @@ final class Detector {
         List<Visit<Fence>> visits =
                 state.visits.stream().filter(visit -> visit.fence() == fence).toList();
         if (state.last.isNewerThan(fix)) {
-            return new Events.Preview(!visits.isEmpty(), true, List.of());
+            return new Events.Preview(!visits.isEmpty(), /* isLate= */ true, /* waits= */ false, List.of());
         }
-        EventRule.Result<Fence> result =
-                EventRule.apply(state.last, visits, fix, fence.surrounds(fix.thing()) ? List.of() : List.of(fence));
+        List<Fence> candidates = fence.surrounds(fix.thing()) ? List.of() : List.of(fence);
+        LastFix last = state.last;
+        Jump waiting = state.waiting;
+        if (waiting != null
+                && (waiting.isOverAt(fix)
+                        || StrayRule.judge(last, waiting.position(), last.advance(fix))
+                                == StrayRule.Verdict.CONFIRMS)) {
+            // The waiting fix would count first, and its events would come with its own message.
+            visits = EventRule.apply(last, visits, waiting.toFix(fix.thing()), candidates)
+                    .visits();
+            last = waiting.position();
+        }
+        EventRule.Result<Fence> result = EventRule.apply(last, visits, fix, candidates);
         return new Events.Preview(
                 !visits.isEmpty(),
-                false,
+                /* isLate= */ false,
+                strayRule().isJump(last, last.advance(fix)),
                 result.events().stream().map(EventRule.Occurrence::event).toList());
     }
 

@@ -57,8 +57,9 @@ public final class Events implements SubscriptionTable.DetectionListener {
      *
      * @param hasEntered whether the moving thing is already inside the subscription's area before the fix
      * @param isLate whether the session has already processed a newer fix of the same thing
+     * @param waits whether the fix is a jump, so that it causes its events later, or never if the next fix returns
      */
-    public record Preview(boolean hasEntered, boolean isLate, List<Event> events) {}
+    public record Preview(boolean hasEntered, boolean isLate, boolean waits, List<Event> events) {}
 
     private final Map<String, TrackLog> byClient = new HashMap<>();
     private final Set<TrackLog> withWaiting = new LinkedHashSet<>();

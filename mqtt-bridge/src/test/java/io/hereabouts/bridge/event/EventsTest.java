@@ -336,8 +336,26 @@ class EventsTest {
         Subscription only = fence("a", 0, 100, "enter,exit");
         fix(0, 0);
         assertThat(events.preview(only, new Fix("bus", at(200, 0), 0, millis(9), millis(9), true, 0, appendedAt)))
-                .isEqualTo(new Events.Preview(true, false, List.of(Event.EXIT)));
+                .isEqualTo(new Events.Preview(true, false, false, List.of(Event.EXIT)));
         assertThat(fix(200, 1)).containsExactly("exit a");
+    }
+
+    @Test
+    void shouldPreviewTheWaitOfAJumpAndWhatAFixDecidesAboutIt() {
+        allowsJumps = false;
+        Subscription only = fence("a", 0, 100, "enter,exit");
+        fix(0, 0);
+        assertThat(preview(only, 5_000, 10)).isEqualTo(new Events.Preview(true, false, true, List.of(Event.EXIT)));
+
+        fix(5_000, 10);
+        assertThat(preview(only, 0, 20)).isEqualTo(new Events.Preview(true, false, false, List.of()));
+        assertThat(preview(only, 5_010, 20)).isEqualTo(new Events.Preview(false, false, false, List.of()));
+        assertThat(preview(only, 0, 600)).isEqualTo(new Events.Preview(false, false, false, List.of(Event.ENTER)));
+    }
+
+    private Events.Preview preview(Subscription subscription, double east, long second) {
+        return events.preview(
+                subscription, new Fix("bus", at(east, 0), 0, millis(second), millis(second), true, 0, appendedAt));
     }
 
     @Test
