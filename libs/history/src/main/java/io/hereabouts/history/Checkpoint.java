@@ -89,6 +89,22 @@ record Checkpoint(int partition, TopicFilter filter, long offset, int leaderEpoc
         return expected.stream().map(change).toList();
     }
 
+    /**
+     * Lets the recording of a generation begin where that of the generation before has ended, so that the time between
+     * their records is no gap. The older Kafka topic must be recorded to its end, and the newer one from its start.
+     */
+    static void join(Sql sql, String olderTopicId, String newerTopicId) throws SQLException {
+        String end = "(SELECT max(watermark) FROM checkpoints older"
+                + " WHERE older.topic_id = ? AND older.topic_filter = checkpoints.topic_filter)";
+        // A generation begins with its earliest partition, so one is enough.
+        sql.update(
+                "UPDATE checkpoints SET began = " + end + " WHERE topic_id = ? AND topic_partition = 0 AND began > "
+                        + end,
+                olderTopicId,
+                newerTopicId,
+                olderTopicId);
+    }
+
     OffsetAndMetadata position() {
         return new OffsetAndMetadata(offset, leaderEpoch < 0 ? Optional.empty() : Optional.of(leaderEpoch), "");
     }

@@ -22,6 +22,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +74,9 @@ public final class Recorder implements HealthCheck, AutoCloseable {
 
     /** The digest of the rules that this recorder has last stored. Only the maintenance thread uses this field. */
     private String storedDigest = "";
+
+    /** The newest Kafka topic whose generations are joined. Only the supervisor thread uses this field. */
+    private @Nullable RecordedTopic joined;
 
     private Instant nextExpiry = Instant.EPOCH;
 
@@ -143,16 +147,39 @@ public final class Recorder implements HealthCheck, AutoCloseable {
             return;
         }
         // The generations are recorded in their order, so a new rule takes the recorder back to the oldest one.
+        List<RecordedTopic> complete = new ArrayList<>();
         for (TopicCatalogue older : TopicAdmin.olderGenerations(admin, current)) {
             RecordedTopic closed = describe(older.publications(), older.recorderGroup(), wanted);
             if (needsRecording(closed)) {
                 messages.follow(closed, () -> true);
                 return;
             }
+            complete.add(closed);
         }
-        messages.follow(
-                describe(current.publications(), current.recorderGroup(), wanted),
-                () -> !generations.now().published().equals(current.generation()));
+        RecordedTopic open = describe(current.publications(), current.recorderGroup(), wanted);
+        messages.follow(open, () -> !generations.now().published().equals(current.generation()));
+        if (!complete.isEmpty() && !open.equals(joined) && hasBegun(open)) {
+            for (int i = 0; i < complete.size(); i++) {
+                join(complete.get(i), i + 1 < complete.size() ? complete.get(i + 1) : open);
+            }
+            joined = open;
+        }
+    }
+
+    /** Returns whether each rule has a checkpoint in the partition that {@link Checkpoint#join} changes. */
+    private boolean hasBegun(RecordedTopic topic) throws HistoryException {
+        Map<TopicFilter, Long> first = Checkpoint.offsetsOf(database.read(sql -> Checkpoint.load(sql, topic)))
+                .getOrDefault(0, Map.of());
+        return topic.rules().stream().allMatch(rule -> first.containsKey(rule.topic()));
+    }
+
+    /** Marks the quiet time between two generations as recorded, unless Kafka may have deleted records of that time. */
+    private void join(RecordedTopic older, RecordedTopic newer)
+            throws HistoryException, ExecutionException, InterruptedException {
+        if (new ConsumerGroups(admin)
+                .offsets(newer.group(), newer.name()).values().stream().allMatch(log -> log.start() == 0)) {
+            database.write(sql -> Checkpoint.join(sql, older.id(), newer.id()));
+        }
     }
 
     /** Returns whether any rule has not reached the end of a Kafka topic that is closed for writes. */

@@ -2119,6 +2119,22 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldCountTheQuietTimeBetweenTwoCompleteGenerationsAsRecorded() throws Exception {
+        Partition older = new Partition()
+                .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))
+                .add(day(1), VAN, fix("fleet/7", day(1), 1, "1"));
+        Partition newer = new Partition().add(day(2), VAN, fix("fleet/7", day(2), 1, "2"));
+        older.recordWith(FLEET);
+        newer.recordWith(FLEET);
+
+        database.write(sql -> Checkpoint.join(sql, older.id, newer.id));
+
+        assertThat(queries.messageCoverage(null, List.of(), new TimeRange(day(-1), day(3)), day(3))
+                        .notRecorded())
+                .containsExactly(new TimeRange(day(-1), day(0)));
+    }
+
+    @Test
     void shouldOmitAStrayFixFromATrackWithAnySizeOfPages() throws Exception {
         Partition log = new Partition();
         int[] longitudes = {1, 1, 2, 1, 3, 3};
