@@ -36,6 +36,9 @@ public record Coverage(
     /** A replayed day rarely has messages from midnight to midnight, but its quiet hours are no gap in the history. */
     private static final Duration REPLAY_MARGIN = Duration.ofDays(1);
 
+    /** How many messages of each segment tell whether a rule records positions, which no index has. */
+    private static final int SAMPLED_MESSAGES = 10_000;
+
     /** The period in which one Kafka topic was read, with the watermarks of its slowest and its fastest partition. */
     private record Read(Instant began, Instant slowest, Instant fastest, boolean hasAllPartitions) {}
 
@@ -117,7 +120,7 @@ public record Coverage(
         if (needsReadings && !rules.isEmpty()) {
             all.removeIf(each -> each.recording.isPositions());
         }
-        RangeSet<Instant> recorded = recorded(all, now);
+        RangeSet<Instant> recorded = recorded(sql, all, range, now);
         return new Coverage(
                 recorded.isEmpty() ? null : recorded.span().lowerEndpoint(),
                 current.stream()
@@ -131,14 +134,38 @@ public record Coverage(
     }
 
     /** While a rule applies, it has the positions on its topics, so these expire with the rule's other messages. */
-    private static RangeSet<Instant> recorded(List<Progress> all, Instant now) {
+    private static RangeSet<Instant> recorded(Sql sql, List<Progress> all, TimeRange range, Instant now)
+            throws SQLException {
         RangeSet<Instant> recorded = TreeRangeSet.create();
         all.stream().filter(each -> each.recording.isPositions()).forEach(each -> recorded.addAll(each.covered(now)));
         List<Progress> others =
                 all.stream().filter(each -> !each.recording.isPositions()).toList();
-        others.forEach(each -> recorded.removeAll(each.read(now)));
+        for (Progress rule : others) {
+            RangeSet<Instant> expired = rule.read(now);
+            expired.remove(Range.atLeast(rule.recording.expiredBefore()));
+            Range<Instant> asked = between(range.from(), range.to());
+            RangeSet<Instant> taken = rule.read(now);
+            if (recorded.intersects(asked) && expired.intersects(asked) && hasOnlyReadings(sql, rule.recording)) {
+                taken.removeAll(expired);
+            }
+            recorded.removeAll(taken);
+        }
         others.forEach(each -> recorded.addAll(each.covered(now)));
         return recorded;
+    }
+
+    /** Returns whether a rule still has messages, and whether a sample of these has no reported position. */
+    private static boolean hasOnlyReadings(Sql sql, Recording rule) throws SQLException {
+        List<MessageSegment> segments = MessageSegment.all(sql).stream()
+                .filter(segment -> segment.filters().contains(rule.filter()))
+                .toList();
+        for (MessageSegment segment : segments) {
+            String sample = "(SELECT lon FROM " + segment.table() + " LIMIT " + SAMPLED_MESSAGES + ") sampled";
+            if (!segment.hasResults() && sql.number(new Select("count(lon)", sample)) > 0) {
+                return false;
+            }
+        }
+        return !segments.isEmpty();
     }
 
     private static List<TimeRange> missing(

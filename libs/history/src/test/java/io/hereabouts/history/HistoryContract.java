@@ -2011,6 +2011,23 @@ abstract class HistoryContract {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldReportAnExpiredRuleAsAGapInPositionsOnlyIfItHasPositions(boolean hasPositions) throws Exception {
+        Partition log = new Partition().add(day(0), "bike/1", fix("bikes/1", day(0), 1, "1"));
+        for (Instant time : List.of(day(0), day(9))) {
+            log.add(time, VAN, hasPositions ? fix("fleet/7", time, 1, "0") : unlocated("fleet/7", time, "0"));
+        }
+        log.recordWith(POSITIONS, FLEET);
+        Recorder.deleteExpired(database, day(9));
+        TimeRange range = new TimeRange(day(0), day(2));
+
+        assertThat(queries.positionCoverage(null, List.of(), range, day(9)).notRecorded())
+                .isEqualTo(hasPositions ? List.of(range) : List.of());
+        assertThat(queries.messageCoverage(null, List.of(), range, day(9)).notRecorded())
+                .containsExactly(range);
+    }
+
     @Test
     void shouldTellWhetherANewRuleWouldShortenTheKeepOfPositions() throws Exception {
         TopicFilter bikes = TopicFilter.parse("bikes/#");
