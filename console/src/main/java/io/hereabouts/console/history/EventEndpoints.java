@@ -62,7 +62,7 @@ final class EventEndpoints {
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
         answer.warnIfEmpty(() -> unknownRule(request, history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
-        answer.send(history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
+        answer.send(() -> history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             HistoryPage<Visit> page = history.visits(visits, Pages.cursor(after), limit);
             Map<String, String> names = displayNames.of(
                     page.items().stream().flatMap(visit -> Stream.of(visit.entity(), visit.geofence())),
@@ -116,14 +116,15 @@ final class EventEndpoints {
         Predicate<String> search = EntitySearch.matcher(EntitiesApi.searchText(request));
 
         // A request without a start asks for the latest events, so the time before the recording is no gap.
-        TimeRange expected = new TimeRange(parameters.now(), parameters.now());
-        if (parameters.time("from").filter(parameters.now()::isAfter).isPresent()) {
-            expected = parameters.range();
+        boolean hasStart =
+                parameters.time("from").filter(parameters.now()::isAfter).isPresent();
+        TimeRange expected = hasStart ? parameters.range() : new TimeRange(parameters.now(), parameters.now());
+        if (hasStart) {
             state.missingEvents().ifPresent(answer::warn);
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
             answer.warnIfEmpty(() -> unknownRule(request, history, "rule", events.rule()));
         }
-        answer.send(history.eventCoverage(expected, parameters.now()), (after, limit) -> {
+        answer.send(() -> history.eventCoverage(expected, parameters.now()), (after, limit) -> {
             HistoryPage<ListedEvent> page =
                     history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();

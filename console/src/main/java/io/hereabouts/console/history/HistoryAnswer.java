@@ -97,11 +97,17 @@ final class HistoryAnswer {
      *
      * @throws HttpStatusException 422 if a whole file is too large or takes too long
      */
-    void send(Coverage coverage, Pages pages) throws HistoryException, IOException {
+    void send(Coverage.Query query, Pages pages) throws HistoryException, IOException {
+        send(query.read(), query, pages);
+    }
+
+    /** @param before what the query has returned before any of the result was read */
+    void send(Coverage before, Coverage.Query query, Pages pages) throws HistoryException, IOException {
+        Pages.Items page = pages.read(parameters.text("after"), limit);
+        Coverage coverage = page.list().isEmpty() ? before : before.afterAnswer(query);
         RecordingStatus recording = RecordingStatus.of(coverage, parameters.now());
         boolean isOfEvents = listing == Listing.VISITS || listing == Listing.EVENTS;
         warnings.addAll(recording.warnings(needsReadings || !(isOfEvents || recording.positions())));
-        Pages.Items page = pages.read(parameters.text("after"), limit);
         if (page.list().isEmpty() && page.next() == null && !parameters.has("after")) {
             for (Hint hint : hints) {
                 hint.find().ifPresent(warnings::add);

@@ -75,7 +75,7 @@ final class MessageEndpoints {
         answer.json().put("type", "FeatureCollection");
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", entity));
         answer.warnIfEmpty(() -> otherDay(history, entity, range));
-        answer.send(positionCoverage(history, entity, parameters), (after, limit) -> {
+        answer.send(() -> positionCoverage(history, entity, parameters), (after, limit) -> {
             HistoryPage<TrackPoint> page = history.track(entity, range, Pages.cursor(after), limit);
             List<TrackPoint> fixes = TrackSimplifier.simplify(page.items(), tolerance);
             return Pages.Items.of(fixes, page.hasMore(), MessageEndpoints::feature, TrackPoint::cursor);
@@ -112,7 +112,7 @@ final class MessageEndpoints {
                 Request.required(
                         "within",
                         parameters.read("within", GeofenceCodec::readSent).orElse(null)));
-        answer.send(positionCoverage(history, null, parameters), (after, limit) -> {
+        answer.send(() -> positionCoverage(history, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
             HistoryPage<Presence> page = history.entities(area, range, last, limit);
             Map<String, String> names = displayNames.of(page.items().stream().map(Presence::entity), request, answer);
@@ -150,14 +150,15 @@ final class MessageEndpoints {
         Measure measure = parameters.measure();
         Steps steps = parameters.steps();
         MessageSelection messages = new MessageSelection(parameters.range(), List.of(entity), null, topic(parameters));
-        Coverage coverage = seriesCoverage(history, entity, measure, parameters);
+        Coverage.Query coverage = () -> seriesCoverage(history, entity, measure, parameters);
+        Coverage before = coverage.read();
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> series.warning()
                 .or(() -> misspellings.ofEntity(request, "entity", entity))
                 .or(() -> Optional.of(whyEmpty(request, measure, List.of(entity)))));
         answer.warnIfEmpty(
                 () -> series.warning().isPresent() ? Optional.empty() : otherDay(history, entity, parameters.range()));
-        answer.send(coverage, pageOf(series, steps, answer));
+        answer.send(before, coverage, pageOf(series, steps, answer));
     }
 
     void seriesOfNeighborhood(
@@ -179,12 +180,13 @@ final class MessageEndpoints {
                 .map(stage -> new StageArea(stage.where(), stage.match(), resolution.movingReferences()))
                 .orElse(null);
         MessageSelection messages = new MessageSelection(parameters.range(), members, area, topic(parameters));
-        Coverage coverage = seriesCoverage(history, null, measure, parameters);
+        Coverage.Query coverage = () -> seriesCoverage(history, null, measure, parameters);
+        Coverage before = coverage.read();
         Series series = history.series(messages, measure, steps, parameters.now());
         answer.warnIfEmpty(() -> members != null && members.isEmpty()
                 ? Optional.of("the neighborhood has no entities")
                 : series.warning().or(() -> Optional.of(whyEmpty(request, measure, resolution.selected()))));
-        answer.send(coverage, pageOf(series, steps, answer));
+        answer.send(before, coverage, pageOf(series, steps, answer));
     }
 
     private String whyEmpty(Request request, Measure measure, List<EntityId> entities) {

@@ -33,6 +33,11 @@ public record Coverage(
         boolean positions,
         List<TimeRange> notRecorded) {
 
+    /** Reads the coverage of one question. */
+    public interface Query {
+        Coverage read() throws HistoryException;
+    }
+
     /** A replayed day rarely has messages from midnight to midnight, but its quiet hours are no gap in the history. */
     private static final Duration REPLAY_MARGIN = Duration.ofDays(1);
 
@@ -90,6 +95,15 @@ public record Coverage(
             covered.removeAll(gaps);
             return covered;
         }
+    }
+
+    /**
+     * Returns this coverage with the gaps that remain after its answer was read. A replay can be recorded meanwhile,
+     * and the answer then has rows from a time that was a gap. {@link #until} stays, because the answer may lack newer
+     * rows.
+     */
+    public Coverage afterAnswer(Query again) throws HistoryException {
+        return notRecorded.isEmpty() ? this : new Coverage(since, until, rules, positions, again.read().notRecorded);
     }
 
     /**

@@ -2136,6 +2136,22 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldReportNoGapForAReplayThatIsRecordedWhileAnAnswerIsRead() throws Exception {
+        Partition log = new Partition().add(day(0), VAN, fix("fleet/7", day(0), 1, "0"));
+        log.recordWith(FLEET);
+        TimeRange morning = new TimeRange(LONG_AGO, LONG_AGO.plusSeconds(3_600));
+        Coverage.Query query = () -> queries.positionCoverage(EntityId.of(VAN), List.of(), morning, day(1));
+        Coverage before = query.read();
+
+        log.add(day(1), VAN, replayed(fix("fleet/7", LONG_AGO, 1, "1"), "")).recordWith(FLEET);
+
+        assertThat(before.notRecorded()).containsExactly(morning);
+        assertThat(before.afterAnswer(query))
+                .extracting(Coverage::until, Coverage::notRecorded)
+                .containsExactly(day(0), List.of());
+    }
+
+    @Test
     void shouldCountTheQuietTimeBetweenTwoCompleteGenerationsAsRecorded() throws Exception {
         Partition older = new Partition()
                 .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))
@@ -2200,7 +2216,8 @@ abstract class HistoryContract {
         Map<String, List<Integer>> longitudes = Map.of(
                 "van/1", List.of(1, 1, 2, 1),
                 "van/2", List.of(1, 2, 1, 1, 2, 2, 1, 1, 2, 1),
-                "van/3", IntStream.range(0, 61).mapToObj(i -> i % 3 == 2 ? 2 : 1).toList(),
+                "van/3",
+                        IntStream.range(0, 61).mapToObj(i -> i % 3 == 2 ? 2 : 1).toList(),
                 "van/4", List.of(2));
         Partition log = new Partition();
         longitudes.forEach((van, track) -> {
