@@ -54,6 +54,9 @@ final class ChaosLoad implements AutoCloseable {
     /** The distance between neighboring subscribers, about 1 km. The subscribers are located along the equator. */
     private static final double SPACING_DEGREES = 0.009;
 
+    /** The subscribers are far from the city, whose points locate the messages that have no location of their own. */
+    private static final double FIRST_LONGITUDE = 90;
+
     private static final double FENCE_METRES = 2_500;
 
     /** If no message has arrived for this long, the QoS 0 copies that are still missing are assumed to be lost. */
@@ -151,7 +154,7 @@ final class ChaosLoad implements AutoCloseable {
     }
 
     private static Location place(double number) {
-        return new Location(number * SPACING_DEGREES, 0);
+        return new Location(FIRST_LONGITUDE + number * SPACING_DEGREES, 0);
     }
 
     private static Subscribed around(int client) {
@@ -232,13 +235,16 @@ final class ChaosLoad implements AutoCloseable {
         Publisher by = publishers.get(number % publishers.size());
         Published publication;
         do {
+            // An entity sends a location always or never. Otherwise its last fix would locate its other messages, and
+            // the oracle cannot know which fix an edge has seen.
+            int entity = random.nextInt(entities.size());
             publication = new Published(
                     String.valueOf(number),
                     by.name(),
                     CityClients.topic(random),
-                    entities.get(random.nextInt(entities.size())),
+                    entities.get(entity),
                     by.qos(),
-                    random.nextInt(3) == 0 ? place(random.nextDouble(CLIENTS)) : null,
+                    entity % 3 == 0 ? place(random.nextDouble(CLIENTS)) : null,
                     random.nextInt(5) == 0 ? new Circle(place(random.nextDouble(CLIENTS)), 5 * FENCE_METRES) : null);
             // Every QoS 0 publication must have a subscriber. Edges also count a dropped publication that has none, and
             // that count would match no missing copy.
