@@ -52,6 +52,32 @@ public final class Browser implements AutoCloseable {
     private static final int ZOOM = 14;
     private static final double PIXELS_PER_DEGREE = (256 << ZOOM) / 360.0;
 
+    /** Keeps a list of the page's timers, for {@link #skipWaiting}. */
+    private static final String TIMERS = """
+            (() => {
+                const [set, clear, timers] = [setTimeout, clearTimeout, new Map()];
+                window.setTimeout = (task, millis = 0, ...values) => {
+                    const run = () => (clearTimeout(id), task(...values));
+                    const id = set(run, millis);
+                    timers.set(id, { run, due: performance.now() + millis });
+                    return id;
+                };
+                window.clearTimeout = (id) => (timers.delete(id), clear(id));
+                AbortSignal.timeout = (millis) => {
+                    const controller = new AbortController();
+                    setTimeout(() => controller.abort(new DOMException('signal timed out', 'TimeoutError')), millis);
+                    return controller.signal;
+                };
+                window.skipWaiting = (millis) => [...timers]
+                    .filter(([, { due }]) => due <= performance.now() + millis)
+                    .sort(([, a], [, b]) => a.due - b.due)
+                    .forEach(([id, { run }]) => timers.has(id) && run());
+            })()
+            """;
+
+    /** How long a step waits for the page. A lower value shortens a run in which tests are expected to fail. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("browser.timeout", 90));
+
     private final ChromeDriver driver;
 
     public Browser(String... chromiumArguments) {
@@ -80,6 +106,7 @@ public final class Browser implements AutoCloseable {
                                         () -> new IllegalStateException("chromedriver is not on the PATH: install it")))
                         .build(),
                 options);
+        driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", TIMERS));
         setColorScheme("light");
     }
 
@@ -89,10 +116,20 @@ public final class Browser implements AutoCloseable {
      */
     public static Browser ofReader() {
         Browser browser = new Browser();
-        browser.driver.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", READER_WIDTH, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+        browser.resize(READER_WIDTH, 900);
         return browser;
+    }
+
+    /** Sets the size of the page in pixels, until {@link #reset}. */
+    void resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** Fires the timers that the page has set for this long from now, such as timeouts and the pauses of polls. */
+    void skipWaiting(Duration time) {
+        evaluate("skipWaiting(" + time.toMillis() + ")");
     }
 
     private static Optional<File> onPath(String... names) {
@@ -123,6 +160,7 @@ public final class Browser implements AutoCloseable {
                         console.getScheme() + "://" + console.getAuthority(),
                         "storageTypes",
                         "local_storage"));
+        driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         setTimeZone("");
         setColorScheme("light");
         driver.manage().logs().get(LogType.BROWSER);
@@ -396,17 +434,25 @@ public final class Browser implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the {@link #errors} other than the failures of requests, which {@link ApiFaults} causes on purpose. */
+    List<String> scriptErrors() {
+        return errors().stream()
+                .filter(message -> !message.contains("Failed to load resource"))
+                .toList();
+    }
+
     private Point pixel(double lon, double lat) {
         Rectangle map = find("#map").getRect();
         return new Point((int) (map.x + map.width / 2.0 + lon * PIXELS_PER_DEGREE), (int)
                 (map.y + map.height / 2.0 - lat * PIXELS_PER_DEGREE));
     }
 
-    private void eventually(ThrowingRunnable step) {
+    /** Repeats a step until its assertions hold. */
+    void eventually(ThrowingRunnable step) {
         try {
             await().pollInSameThread()
                     .pollDelay(Duration.ZERO)
-                    .atMost(Duration.ofSeconds(90))
+                    .atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(WebDriverException.class)
                     .untilAsserted(step);
         } catch (ConditionTimeoutException e) {

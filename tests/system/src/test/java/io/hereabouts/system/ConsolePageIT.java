@@ -1,21 +1,13 @@
 package io.hereabouts.system;
 
+import static io.hereabouts.system.ConsoleStack.MARKUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.cli.Hereabouts;
-import io.hereabouts.cli.launcher.EmbeddedStack;
-import io.hereabouts.model.entity.Category;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.entity.EntityProperties;
-import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.runtime.ops.OpsAddress;
-import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.schemas.geometry.GeometryCodec;
-import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
@@ -34,8 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,14 +39,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/**
- * Tests the console's page in a browser. The world has a zone, a road through it, one sensor near the road and one far
- * from it. The page's rules have unit tests in {@code console/src/test/js}.
- */
+/** Tests the console's page in a browser. The page's rules have unit tests in {@code console/src/test/js}. */
 class ConsolePageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
-    private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String BACKGROUND = "#f6f5f1";
     private static final String BLACK_TILE = "#626260";
     private static final String ROAD = "#fde9b8";
@@ -70,68 +56,6 @@ class ConsolePageIT {
     private static final String FIRST_TEXT = "#1f6fe0";
     private static final String SECOND_TEXT = "#f08c00";
     private static final String FORM = "dialog.sheet";
-
-    private static final String SECURITY = """
-            users:
-              admin: {password: '%1$s', roles: [admin]}
-              guest: {password: '%1$s', roles: [guest]}
-            roles:
-              admin:
-                permissions: [read-world, write-world, read-state, read-history, administer]
-                publish: [{topics: '#', about: anything}]
-                subscribe: [{topics: '#', geofences: true}]
-              guest:
-                subscribe: [{topics: 'public/#'}]
-            """;
-
-    /** A stack with a tracker and a console, and a server of another origin that the console allows. */
-    private static final class ConsoleStack extends Cluster {
-
-        final String otherOrigin;
-        final URI url;
-        final int mqttPort;
-        final ApiClient api;
-
-        ConsoleStack(Path directory) throws Exception {
-            super(directory, 2);
-            try {
-                OpsEndpoint otherServer = add(OpsEndpoint.open(new OpsAddress("127.0.0.1", 0), EmbeddedStack.health()));
-                otherOrigin = "http://127.0.0.1:" + otherServer.port();
-                List<PhysicalEntity> world = List.of(
-                        entity(
-                                "zone/1",
-                                "zone",
-                                "POLYGON ((-0.01 -0.01, 0.01 -0.01, 0.01 0.01, -0.01 0.01, -0.01 -0.01))"),
-                        entity("road/1", "road/major", "LINESTRING (-0.025 -0.005, 0.025 -0.005)"),
-                        entity("sensor/near", "sensor", "POINT (0.015 -0.0043)"),
-                        entity("sensor/far", "sensor", "POINT (0.015 0.005)"),
-                        entity(MARKUP, "sign", "POINT (0.015 0.015)"));
-                FullStack stack = startFullStack(world, secure(SECURITY), "console.allowed-origins=" + otherOrigin);
-                url = stack.console().url();
-                mqttPort = stack.mqttPort();
-                api = new ApiClient(url, "Authorization", HttpAuthenticator.basic("admin", "secret"));
-            } catch (Exception e) {
-                close();
-                throw e;
-            }
-        }
-
-        /** Deletes the latest state of all entities, because the page shows every entity that has one. */
-        void forgetEntities() throws Exception {
-            api.expect(200, "POST", "state/forget", "{'prefix': ''}");
-            await().pollDelay(Duration.ZERO)
-                    .atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(api.expect(200, "GET", "state", "").path("features"))
-                                    .isEmpty());
-        }
-
-        /** The console stays connected for a minute after it has published. */
-        @Override
-        protected boolean hasLastingClients() {
-            return true;
-        }
-    }
 
     @RegisterExtension
     static final SharedStack<ConsoleStack> STACK = SharedStack.of(ConsoleStack::new);
@@ -1382,13 +1306,5 @@ class ConsolePageIT {
                 List.of(("mosquitto_pub -V 5 -h 127.0.0.1 -u admin -P secret -q 1 -p " + port).split(" ", -1)));
         Collections.addAll(command, arguments);
         Command.run(command).requireSuccess();
-    }
-
-    private static PhysicalEntity entity(String id, String category, String wkt) {
-        return new PhysicalEntity(
-                EntityId.of(id),
-                GeometryCodec.readWkt(wkt),
-                new TreeSet<>(Set.of(Category.of(category))),
-                new EntityProperties(Map.of("note", "note " + MARKUP)));
     }
 }
