@@ -13,9 +13,6 @@ public interface StoredEntities {
     /** An empty world model, for a command that only checks a file. */
     StoredEntities NONE = _ -> {};
 
-    /**
-     * Passes each entity to {@code each}, in no particular order, on the calling thread. After a lost connection, some
-     * entities may be passed again.
-     */
+    /** Passes each entity once to {@code each}, in no particular order, on the calling thread. */
     void scan(Consumer<PhysicalEntity> each) throws WorldUnavailableException;
 }

@@ -89,7 +89,7 @@ public interface WorldModel extends AutoCloseable {
     }
 
     /**
-     * Passes every entity of the newest version to {@code each}, in no particular order, without collecting the
+     * Passes every entity of the newest version once to {@code each}, in no particular order, without collecting the
      * entities in memory. An exception from {@code each} ends the scan and is propagated.
      *
      * @return the version that was scanned

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -136,8 +137,8 @@ public final class PostgisWorld implements WorldModel {
             // the network stopped responding.
             return version() == since
                     ? List.of()
-                    : translateErrors(
-                            () -> transactions.readWithoutTimeout(connection -> ChangeLog.read(connection, since)));
+                    : translateErrors(() -> transactions.readWithoutTimeout(
+                            () -> true, connection -> ChangeLog.read(connection, since)));
         } catch (WorldUnavailableException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -257,16 +258,18 @@ public final class PostgisWorld implements WorldModel {
     /**
      * {@inheritDoc}
      *
-     * <p>If the connection is lost, the scan restarts, and {@code each} receives some entities again.
+     * <p>The scan fails if the connection is lost after the first entity, because its snapshot is lost too.
      */
     @Override
     public long scan(Consumer<PhysicalEntity> each) throws WorldUnavailableException {
-        return translateErrors(() -> transactions.readWithoutTimeout(connection -> {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        return translateErrors(() -> transactions.readWithoutTimeout(() -> !hasBegun.get(), connection -> {
             long version = version(connection);
             try (PreparedStatement statement = connection.prepareStatement(ENTITY)) {
                 statement.setFetchSize(FETCH);
                 try (ResultSet rows = statement.executeQuery()) {
                     while (rows.next()) {
+                        hasBegun.set(true);
                         each.accept(entity(rows));
                     }
                 }

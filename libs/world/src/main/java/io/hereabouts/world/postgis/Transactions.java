@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Properties;
+import java.util.function.BooleanSupplier;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationInfo;
@@ -112,7 +113,7 @@ final class Transactions implements AutoCloseable {
      * Runs read-only work in a transaction that sees one snapshot. Each statement is subject to the statement timeout.
      */
     <T> T read(Work<T> work) throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
-        return run(work, Mode.READ);
+        return run(work, Mode.READ, () -> true);
     }
 
     /**
@@ -121,13 +122,17 @@ final class Transactions implements AutoCloseable {
      */
     <T> T readInAutoCommit(Work<T> work)
             throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
-        return run(work, Mode.READ_IN_AUTO_COMMIT);
+        return run(work, Mode.READ_IN_AUTO_COMMIT, () -> true);
     }
 
-    /** Runs read-only work in a transaction that sees one snapshot, without the statement timeout. */
-    <T> T readWithoutTimeout(Work<T> work)
+    /**
+     * Runs read-only work in a transaction that sees one snapshot, without the statement timeout.
+     *
+     * @param isRepeatable tells after a failure whether the work may be run again
+     */
+    <T> T readWithoutTimeout(BooleanSupplier isRepeatable, Work<T> work)
             throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
-        return run(work, Mode.READ_WITHOUT_TIMEOUT);
+        return run(work, Mode.READ_WITHOUT_TIMEOUT, isRepeatable);
     }
 
     /**
@@ -135,10 +140,10 @@ final class Transactions implements AutoCloseable {
      * repeated even if the first commit has succeeded, so the work must be idempotent.
      */
     <T> T write(Work<T> work) throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
-        return run(work, Mode.WRITE);
+        return run(work, Mode.WRITE, () -> true);
     }
 
-    private <T> T run(Work<T> work, Mode mode)
+    private <T> T run(Work<T> work, Mode mode, BooleanSupplier isRepeatable)
             throws WorldUnavailableException, UnresolvableException, StatementTimeoutException {
         int conflicts = 0;
         int lost = 0;
@@ -148,14 +153,14 @@ final class Transactions implements AutoCloseable {
             } catch (SQLException e) {
                 switch (SqlState.of(e)) {
                     case CONFLICT -> {
-                        if (++conflicts == CONFLICT_ATTEMPTS) {
+                        if (++conflicts == CONFLICT_ATTEMPTS || !isRepeatable.getAsBoolean()) {
                             throw unavailable("conflicts with other writers", e);
                         }
                     }
                     case CONNECTION_LOST -> {
                         // After a restart of the server, every pooled connection may be dead, so each one is allowed to
                         // fail.
-                        if (++lost > target.connections()) {
+                        if (++lost > target.connections() || !isRepeatable.getAsBoolean()) {
                             throw unavailable("connection lost", e);
                         }
                     }

@@ -2,6 +2,7 @@ package io.hereabouts.world.postgis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.hereabouts.model.entity.Category;
@@ -217,6 +218,32 @@ final class PostgisWorldIT extends WorldModelContract {
             List<EntityId> ids = new ArrayList<>();
             world.scan(e -> ids.add(e.id()));
             assertThat(ids).hasSize(2500).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void shouldPassNoEntityTwiceIfAScanLosesItsConnection() throws Exception {
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        try (PostgisWorld world = PostgisWorlds.open(database, ResolutionLimits.DEFAULT)) {
+            world.apply(kiosks(2500));
+            List<EntityId> ids = new ArrayList<>();
+
+            Throwable failure = catchThrowable(() -> world.scan(entity -> {
+                if (ids.isEmpty()) {
+                    database.terminateConnections();
+                }
+                ids.add(entity.id());
+            }));
+
+            assertThat(ids.size()).isEqualTo(Set.copyOf(ids).size());
+            assertThat(failure).isInstanceOf(WorldUnavailableException.class).hasMessageContaining("connection lost");
+
+            // A connection that is lost before the first entity is replaced.
+            assertThat(world.version()).isEqualTo(1);
+            database.terminateConnections();
+            ids.clear();
+            world.scan(entity -> ids.add(entity.id()));
+            assertThat(ids).hasSize(2500);
         }
     }
 
