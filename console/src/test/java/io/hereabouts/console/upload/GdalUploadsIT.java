@@ -108,6 +108,20 @@ final class GdalUploadsIT {
     }
 
     @Test
+    void shouldTakeTheIdsOfKmlFromItsDataAndNotFromItsAnchors() throws Exception {
+        String mark = "<Placemark id='anchor%1$d'><name>Well</name><ExtendedData><Data name='%2$s'><value>W%1$d</value>"
+                + "</Data></ExtendedData><Point><coordinates>%1$d,48</coordinates></Point></Placemark>";
+        for (String column : List.of("id", "code")) {
+            String kml = "<kml xmlns='http://www.opengis.net/kml/2.2'><Document>" + mark.formatted(1, column)
+                    + mark.formatted(2, column) + "</Document></kml>";
+
+            assertThat(preview("wells.kml", kml.getBytes(UTF_8)).features())
+                    .extracting(UploadedEntities.Shown::id)
+                    .containsExactly("W1", "W2");
+        }
+    }
+
+    @Test
     void shouldSayWhatAShapefileLacks() throws Exception {
         Map<String, byte[]> files = shapefile("a");
 

@@ -27,6 +27,12 @@ final class GdalProcess implements Closeable {
     private static final List<String> READ_ONLY =
             List.of("-oo", "@WRITE_GFS=NO", "--config", "CPL_VSIL_GZIP_WRITE_PROPERTIES", "NO");
 
+    /**
+     * Newer versions of GDAL turn the XML attribute {@code id} of a KML placemark into a property, which mixes with the
+     * placemark's data of that name. Without a name, that property is ignored, so all versions give the same entities.
+     */
+    private static final List<String> WITHOUT_KML_ANCHORS = List.of("--config", "LIBKML_ID_FIELD", "");
+
     private final String program;
     private final Path file;
     private final Process process;
@@ -40,6 +46,7 @@ final class GdalProcess implements Closeable {
     GdalProcess(GdalSandbox gdal, List<String> programAndArguments, Path file, String... layers) throws IOException {
         List<String> command = new ArrayList<>(programAndArguments);
         command.addAll(READ_ONLY);
+        command.addAll(WITHOUT_KML_ANCHORS);
         command.add(dataset(file));
         command.addAll(List.of(layers));
         this.program = command.get(0);

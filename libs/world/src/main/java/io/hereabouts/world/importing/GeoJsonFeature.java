@@ -33,6 +33,8 @@ final class GeoJsonFeature {
         JsonNode named = node.path("id");
         String id = named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
         Map<String, String> properties = JsonProperties.texts(node.path("properties"));
+        // An entity cannot have a property without a name, so it must not be guessed as the id either.
+        properties.remove("");
         boolean isBare = isGeometry(node.path("type").asText());
         if (!isBare && !node.path("type").asText().equals("Feature")) {
             return RawFeature.bad(position, id, properties, "expected a Feature");
