@@ -37,6 +37,12 @@ public final class TemporaryFiles {
         return deleteAbandonedBeside(Files.createTempFile(parent, prefix(purpose), ""));
     }
 
+    /** Returns the message for a failure of a file in {@link #DIRECTORY}, which was to hold {@code what}. */
+    public static String cannotKeep(String what, IOException cause) {
+        return "cannot keep " + what + " in a temporary file in " + DIRECTORY + ": " + cause.getMessage()
+                + "; choose another directory with -Djava.io.tmpdir=DIRECTORY in HEREABOUTS_JAVA_OPTS";
+    }
+
     /** Creates an empty directory in {@link #DIRECTORY}, in the same way as {@link #createFile} creates a file. */
     public static Path createDirectory(String purpose) throws IOException {
         return deleteAbandonedBeside(Files.createTempDirectory(DIRECTORY, prefix(purpose)));

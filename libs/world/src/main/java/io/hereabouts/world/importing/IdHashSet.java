@@ -1,18 +1,14 @@
 package io.hereabouts.world.importing;
 
-import io.hereabouts.model.text.Sha256;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import io.hereabouts.model.share.Rendezvous;
 
 /**
- * A compact set of entity ids, which uses 16 to 32 bytes per id regardless of the id's length. The set stores only 64
- * bits of each id's SHA-256. Among ten million ids, two are mistaken for the same id with a probability of 3·10⁻⁶. Not
+ * A compact set of entity ids, which uses 16 to 32 bytes per id regardless of the id's length. The set stores only a
+ * 64-bit hash of each id. Among ten million ids, two are mistaken for the same id with a probability of 3·10⁻⁶. Not
  * thread-safe.
  */
 public final class IdHashSet {
 
-    private final MessageDigest sha256 = Sha256.newDigest();
     /** The hash table, with open addressing. It is at most half full, and 0 marks an empty slot. */
     private long[] slots = new long[1024];
 
@@ -61,8 +57,7 @@ public final class IdHashSet {
     }
 
     private long hash(String id) {
-        long hash = ByteBuffer.wrap(sha256.digest(id.getBytes(StandardCharsets.UTF_8)))
-                .getLong();
+        long hash = Rendezvous.hash(id);
         return hash == 0 ? 1 : hash;
     }
 

@@ -1,5 +1,7 @@
 package io.hereabouts.world.importing;
 
+import io.hereabouts.table.Ids;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,21 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered,
         Map<String, String> others = new HashMap<>(properties);
         others.remove(property);
         return others;
+    }
+
+    /**
+     * Returns the id that a table gives today if version 4.2.0 has stored its cell as it was written: {@code gate/12}
+     * for {@code gate/12.0} or {@code "gate/ 12"}. Returns any other id as it is.
+     *
+     * @param prefixes the id prefixes of the imported files
+     */
+    public static String respelled(String storedId, Collection<String> prefixes) {
+        int start = 0;
+        for (String prefix : prefixes) {
+            start = storedId.startsWith(prefix) ? Math.max(start, prefix.length()) : start;
+        }
+        return storedId.substring(0, start)
+                + Ids.canonical(storedId.substring(start).strip());
     }
 
     /** Returns a list that contains the prefix, or an empty list if there is no prefix. */

@@ -4,16 +4,13 @@ import static io.hereabouts.world.importing.guess.ImportOption.CATEGORY;
 import static io.hereabouts.world.importing.guess.ImportOption.DUPLICATE_IDS;
 import static io.hereabouts.world.importing.guess.ImportOption.ID;
 import static io.hereabouts.world.importing.guess.ImportOption.ID_PREFIX;
-import static io.hereabouts.world.importing.guess.ImportOption.KEEP_IDS;
 import static io.hereabouts.world.importing.guess.ImportOption.MOVING;
 import static io.hereabouts.world.importing.guess.ImportOption.NUMBER_IDS;
 
 import io.hereabouts.table.IdColumns;
 import io.hereabouts.table.KnownIds;
 import io.hereabouts.table.TableSample;
-import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.GdalFile;
-import io.hereabouts.world.importing.IdHashSet;
 import io.hereabouts.world.importing.RawFeature;
 import io.hereabouts.world.importing.ReadProgress;
 import io.hereabouts.world.importing.WorldFile;
@@ -22,7 +19,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Guesses the options that say how the entities of an imported file get their ids. */
 public final class IdGuess {
@@ -57,30 +53,26 @@ public final class IdGuess {
     }
 
     /**
-     * Checks a guessed id column against the whole file. If an id repeats or is missing, adds {@code --keep-ids}, with
-     * which those rows get ids of their own. Also guesses the ids of a file that only GDAL can read.
+     * Prefers an id column whose values the world model has. Also guesses the ids of a file that only GDAL can read.
      *
      * @param given the options that the user has given
      * @param guessed those options together with the options of an {@link ImportGuess}
      * @param known the ids that the world model has; a column with these ids is preferred
-     * @param notes receives a sentence if the column has failed the check
      */
-    public static ImportChoices ofWholeFile(
+    public static ImportChoices corrected(
             WorldFile file,
             String noun,
             ImportChoices given,
             ImportChoices guessed,
             KnownIds known,
-            ReadProgress progress,
-            Consumer<String> notes)
+            ReadProgress progress)
             throws IOException {
         ImportChoices choices = guessed;
         if (file instanceof GdalFile && !guessed.hasAny(ID, NUMBER_IDS)) {
             FeatureSample sample = FeatureSample.read(file, progress);
             choices = withIds(guessed, sample, sample.table(), noun);
         }
-        // A list of vehicles may come from a table with many rows for each vehicle.
-        if (!choices.hasAny(ID) || given.hasAny(ID, DUPLICATE_IDS, MOVING)) {
+        if (!needsUniqueColumn(given, choices)) {
             return choices;
         }
         TableSample table = FeatureSample.read(file, progress).table();
@@ -95,7 +87,13 @@ public final class IdGuess {
             others.keySet().removeIf(option -> (option == ID || option == ID_PREFIX) && !given.hasAny(option));
             choices = withColumn(new ImportChoices(others), Optional.of(column), table, kind(choices, noun));
         }
-        return identifies(column, file, progress, notes) ? choices : choices.with(KEEP_IDS, "true");
+        return choices;
+    }
+
+    /** Returns whether the ids come from a guessed column, in which each place should have a value of its own. */
+    public static boolean needsUniqueColumn(ImportChoices given, ImportChoices guessed) {
+        // A list of vehicles may come from a table with many rows for each vehicle.
+        return guessed.hasAny(ID) && !given.hasAny(ID, DUPLICATE_IDS, MOVING);
     }
 
     /** Returns up to {@code limit} features from the beginning of a file. An error in the file only ends the list. */
@@ -103,30 +101,6 @@ public final class IdGuess {
         return FeatureSample.read(file, progress).features().stream()
                 .limit(limit)
                 .toList();
-    }
-
-    /** Returns whether each feature with a geometry has a value in a column, and no other feature has that value. */
-    private static boolean identifies(String column, WorldFile file, ReadProgress progress, Consumer<String> notes) {
-        IdHashSet seen = new IdHashSet();
-        int count = 0;
-        try (FeatureReader reader = file.open(progress)) {
-            for (RawFeature raw = reader.nextRaw(); raw != null; raw = reader.nextRaw()) {
-                progress.featureEnded();
-                progress.featuresHeld(++count);
-                String id = raw.properties().getOrDefault(column, "");
-                if (raw.geometry() != null && (id.isEmpty() || !seen.add(id))) {
-                    notes.accept("In the column '" + column + "', " + raw.position()
-                            + (id.isEmpty() ? " has no value." : " repeats an earlier value.")
-                            + " Each place without an id of its own gets a new id. To use the column as it is,"
-                            + " give --id.");
-                    return false;
-                }
-            }
-        } catch (IOException e) {
-            // The import will run into the same error and report it, so only the features before the error matter.
-            return true;
-        }
-        return true;
     }
 
     private static ImportChoices withColumn(

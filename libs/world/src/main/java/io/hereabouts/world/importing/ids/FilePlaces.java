@@ -4,9 +4,9 @@ import static io.hereabouts.world.importing.ids.HashIndex.hash;
 
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
-import io.hereabouts.table.Ids;
 import io.hereabouts.world.importing.Feature;
 import io.hereabouts.world.importing.FeatureReader;
+import io.hereabouts.world.importing.IdRule;
 import io.hereabouts.world.importing.RawFeature;
 import io.hereabouts.world.importing.ReadProgress;
 import io.hereabouts.world.importing.WorldFile;
@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.locationtech.jts.geom.Geometry;
 
 /**
@@ -49,13 +50,20 @@ final class FilePlaces {
      * @param prefix the prefix that the file's rules put before each id
      * @param separatesRepeats whether a place needs an id of its own if its id is missing, or is also that of another
      *     place in the file
+     * @param observer also receives each feature
      */
-    static FilePlaces read(WorldFile file, String prefix, boolean separatesRepeats, ReadProgress progress)
+    static FilePlaces read(
+            WorldFile file,
+            String prefix,
+            boolean separatesRepeats,
+            Consumer<RawFeature> observer,
+            ReadProgress progress)
             throws IOException {
         FilePlaces all = new FilePlaces(separatesRepeats);
         try (FeatureReader reader = file.open(progress)) {
             for (RawFeature raw = reader.nextRaw(); raw != null; raw = reader.nextRaw()) {
                 progress.featureEnded();
+                observer.accept(raw);
                 all.add(raw, reader.toFeature(raw), prefix);
                 progress.featuresHeld(all.places.size());
             }
@@ -160,7 +168,7 @@ final class FilePlaces {
 
     /** Returns the row of an id such as {@code 3.0} or {@code " G1 "}, which version 4.2.0 stored as it was written. */
     int rowOfOtherSpelling(String bareId) {
-        String canonical = Ids.canonical(bareId.strip());
+        String canonical = IdRule.respelled(bareId, List.of());
         return canonical.equals(bareId) ? HashIndex.ABSENT : rowOf(canonical);
     }
 

@@ -17,6 +17,7 @@ import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.GtfsFeed;
 import io.hereabouts.world.importing.IdRule;
 import io.hereabouts.world.importing.ImportRules;
+import io.hereabouts.world.importing.RawFeature;
 import io.hereabouts.world.importing.ReadProgress;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.importing.guess.IdGuess;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -105,15 +107,15 @@ public final class ImportIds {
     private final ReadProgress progress;
     private final List<Used> used = new ArrayList<>();
 
-    private ImportIds(List<Input> inputs, StoredEntities stored, ReadProgress progress) {
+    private ImportIds(List<Input> inputs, StoredPlaces world, ReadProgress progress) {
         this.inputs = inputs;
-        this.world = new StoredPlaces(stored);
+        this.world = world;
         this.progress = progress;
     }
 
     /**
      * Settles the ids of all files of one import, and returns the files in the same order. The stored entities are read
-     * only if ids or categories are guessed, or with {@code --keep-ids}.
+     * once, and only if ids or categories are guessed, or with {@code --keep-ids}.
      *
      * @param progress receives the reading progress, and may stop the reading by throwing an exception
      * @throws IOException if a file cannot be read to its end
@@ -121,11 +123,16 @@ public final class ImportIds {
      */
     public static List<Settled> settle(List<Input> inputs, StoredEntities stored, ReadProgress progress)
             throws IOException, WorldUnavailableException {
-        ImportIds ids = new ImportIds(inputs, stored, progress);
+        try (StoredPlaces world = new StoredPlaces(stored)) {
+            return new ImportIds(inputs, world, progress).settleAll();
+        }
+    }
+
+    private List<Settled> settleAll() throws IOException, WorldUnavailableException {
         List<Settled> settled = new ArrayList<>();
         Set<String> numberedPrefixes = new HashSet<>();
         for (Input input : inputs) {
-            settled.add(ids.new Settling(input).run());
+            settled.add(new Settling(input).run());
             IdRule rule = settled.getLast().choices().rules().ids();
             if (rule.numbered() && !numberedPrefixes.add(rule.prefix())) {
                 throw new IllegalArgumentException("--number-ids takes one file or layer for each prefix; omit"
@@ -160,16 +167,15 @@ public final class ImportIds {
             }
             boolean isColumnGuessed = !given.hasAny(ID, NUMBER_IDS) && choices.hasAny(ID);
             KnownIds known = isColumnGuessed && !world.isEmpty() ? world.idsOf(guessed, progress) : KnownIds.NONE;
-            choices = IdGuess.ofWholeFile(guessed, input.noun(), given, choices, known, progress, notes::add);
+            choices = IdGuess.corrected(guessed, input.noun(), given, choices, known, progress);
             if (choices.hasAny(NUMBER_IDS) && (isPrefixGuessed || !given.hasAny(NUMBER_IDS))) {
                 choices = choices.with(KEEP_IDS, "true");
             }
-            boolean needsWorld = isPrefixGuessed || choices.hasAny(KEEP_IDS) || !given.hasCategories();
-            boolean isAlone = inputs.size() == 1 || !isPrefixGuessed;
-            boolean separatesRepeats = choices.hasAny(ID) && choices.hasAny(KEEP_IDS) && !choices.hasAny(DUPLICATE_IDS);
-            KeptIds.Result kept = separatesRepeats || (needsWorld && !(isAlone && world.isEmpty()))
-                    ? compare(separatesRepeats)
-                    : KeptIds.Result.NONE;
+            FilePlaces file = IdGuess.needsUniqueColumn(given, choices) ? checkColumn() : null;
+            if (file == null && needsComparison()) {
+                file = readPlaces(_ -> {});
+            }
+            KeptIds.Result kept = file == null ? KeptIds.Result.NONE : compare(file);
             Optional<String> problem = kept.doubtfulId()
                     .filter(_ -> isPrefixGuessed && !given.hasAny(KEEP_IDS))
                     .map(id -> "The file has the names of stored entities such as " + id + ", but at other positions."
@@ -178,8 +184,42 @@ public final class ImportIds {
             return new Settled(input.file(choices, kept.assigned()), choices, List.copyOf(notes), problem);
         }
 
-        private KeptIds.Result compare(boolean separatesRepeats) throws IOException, WorldUnavailableException {
-            FilePlaces file = FilePlaces.read(input.file(choices, List.of()), prefix(), separatesRepeats, progress);
+        /**
+         * Adds {@code --keep-ids} if a value of the guessed column repeats or is missing. Returns the places of the file
+         * if the same pass could read them for the comparison.
+         */
+        private @Nullable FilePlaces checkColumn() throws IOException, WorldUnavailableException {
+            IdColumnCheck check =
+                    new IdColumnCheck(Objects.requireNonNull(choices.values().get(ID)));
+            FilePlaces file = null;
+            if (needsComparison()) {
+                file = readPlaces(check::add);
+            } else {
+                check.read(input.file(choices, List.of()), progress);
+            }
+            if (check.failure().isEmpty()) {
+                return file;
+            }
+            notes.add(check.failure().get());
+            choices = choices.with(KEEP_IDS, "true");
+            return null;
+        }
+
+        private boolean needsComparison() throws IOException, WorldUnavailableException {
+            boolean needsWorld = isPrefixGuessed || choices.hasAny(KEEP_IDS) || !given.hasCategories();
+            boolean isAlone = inputs.size() == 1 || !isPrefixGuessed;
+            return separatesRepeats() || (needsWorld && !(isAlone && world.isEmpty()));
+        }
+
+        private boolean separatesRepeats() {
+            return choices.hasAny(ID) && choices.hasAny(KEEP_IDS) && !choices.hasAny(DUPLICATE_IDS);
+        }
+
+        private FilePlaces readPlaces(Consumer<RawFeature> observer) throws IOException {
+            return FilePlaces.read(input.file(choices, List.of()), prefix(), separatesRepeats(), observer, progress);
+        }
+
+        private KeptIds.Result compare(FilePlaces file) throws IOException, WorldUnavailableException {
             Collection<StoredList> lists =
                     isPrefixGuessed || !given.hasCategories() ? StoredList.all(world, file) : List.of();
             Optional<StoredList> earlier = lists.stream()

@@ -6,6 +6,7 @@ import static io.hereabouts.world.importing.ids.HashIndex.hash;
 
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.IdRule;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,7 +42,13 @@ final class KeptIds {
     }
 
     /** @param row the row to which the file gives the entity's id, or {@link HashIndex#ABSENT} */
-    private record Candidate(String id, Place place, int row, boolean isSpelledOtherwise) {}
+    private record Candidate(String id, Place place, int row, boolean isSpelledOtherwise) {
+
+        /** Tells a stored entity that its row describes exactly. Most entities are such, so it keeps no id. */
+        boolean isUnchanged() {
+            return id.isEmpty();
+        }
+    }
 
     private final FilePlaces file;
     private final IdRule rule;
@@ -64,7 +72,7 @@ final class KeptIds {
      * @param fileNoun the noun in the name of the file, and not in that of a layer, which many files may have
      */
     static Result of(FilePlaces file, IdRule rule, Set<String> topCategories, String fileNoun, StoredPlaces world)
-            throws WorldUnavailableException {
+            throws IOException, WorldUnavailableException {
         KeptIds ids = new KeptIds(file, rule);
         world.scan(stored -> ids.add(stored, stored.isIn(topCategories)));
         // Places that cannot be told apart are paired in the order in which they were numbered.
@@ -91,7 +99,12 @@ final class KeptIds {
         // An earlier import may have guessed a column whose ids have no prefix.
         boolean isOfList = isInCategories
                 && (stored.prefix().isEmpty() || (hasPrefix && !rule.prefix().isEmpty()));
-        if (isOfList
+        Place inFile = isSpelledOtherwise || file.isInvalid(row)
+                ? Place.UNKNOWN
+                : file.places().get(row);
+        if (inFile.hasPosition() && inFile.description() != 0 && inFile.equals(stored.place())) {
+            candidates.add(new Candidate("", inFile, row, false));
+        } else if (isOfList
                 || (row != ABSENT && (isInCategories || file.places().get(row).resembles(stored.place())))) {
             candidates.add(new Candidate(stored.id(), stored.place(), row, isSpelledOtherwise));
         } else if (hasPrefix && !rule.prefix().isEmpty()) {
@@ -103,7 +116,7 @@ final class KeptIds {
     /** @param isNamedAfterFile whether the name of the file suggests that it is the source of the candidates */
     private Result assign(boolean isNamedAfterFile) {
         List<Place> stored = candidates.stream().map(Candidate::place).toList();
-        int[] partners = PlaceMatch.of(file.places(), stored, new int[0]);
+        int[] partners = PlaceMatch.of(file.places(), stored, partnersById(Candidate::isUnchanged));
         Optional<String> doubtfulId = Optional.empty();
         int[] pairs = Arrays.stream(partners).filter(each -> each != ABSENT).toArray();
         if (pairs.length > 0 && file.idsMayChange() && haveAllMoved(partners)) {
@@ -119,7 +132,8 @@ final class KeptIds {
                 && (isNamedAfterFile || !file.idsAreNames())
                 && !(file.idsAreRowNumbers() ? contradictsIds(partners) : hasOtherIds(partners));
         if (trustsIds) {
-            partners = PlaceMatch.of(file.places(), stored, partnersById());
+            partners = PlaceMatch.of(
+                    file.places(), stored, partnersById(each -> each.isUnchanged() || !file.sharesId(each.row())));
         }
         boolean hasUnpaired =
                 Arrays.stream(partners).filter(each -> each != ABSENT).count() < stored.size();
@@ -155,12 +169,13 @@ final class KeptIds {
                         row -> file.confirms(row, candidates.get(partners[row]).place()));
     }
 
-    private int[] partnersById() {
+    private int[] partnersById(Predicate<Candidate> isTrusted) {
         int[] partners = new int[file.places().size()];
         Arrays.fill(partners, ABSENT);
         for (int i = 0; i < candidates.size(); i++) {
-            int row = candidates.get(i).row();
-            if (row != ABSENT && !file.sharesId(row) && partners[row] == ABSENT) {
+            Candidate candidate = candidates.get(i);
+            int row = candidate.row();
+            if (row != ABSENT && partners[row] == ABSENT && isTrusted.test(candidate)) {
                 partners[row] = i;
             }
         }

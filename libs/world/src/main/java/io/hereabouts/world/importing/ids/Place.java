@@ -5,6 +5,7 @@ import static io.hereabouts.world.importing.ids.HashIndex.hash;
 
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,9 @@ import org.locationtech.jts.geom.Geometry;
  * @param extent the width or the height, whichever is larger, in microdegrees
  */
 record Place(long geometry, long name, long properties, long columns, int x, int y, int extent) {
+
+    /** The size of the result of {@link #writeTo}. */
+    static final int BYTES = 4 * Long.BYTES + 3 * Integer.BYTES;
 
     /** A feature that matches nothing. */
     static final Place UNKNOWN = new Place(0, 0, 0, 0, 0, 0, 0);
@@ -92,6 +96,20 @@ record Place(long geometry, long name, long properties, long columns, int x, int
                 microdegrees(box.centre().x),
                 microdegrees(box.centre().y),
                 microdegrees(box.maxExtent()));
+    }
+
+    static Place readFrom(ByteBuffer in) {
+        return new Place(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt(), in.getInt(), in.getInt());
+    }
+
+    void writeTo(ByteBuffer out) {
+        out.putLong(geometry)
+                .putLong(name)
+                .putLong(properties)
+                .putLong(columns)
+                .putInt(x)
+                .putInt(y)
+                .putInt(extent);
     }
 
     private static int microdegrees(double degrees) {

@@ -27,7 +27,7 @@ final class PlaceMatch {
     /**
      * Returns the position in {@code stored} of the partner of each row, or {@link HashIndex#ABSENT}.
      *
-     * @param known the pairs that are already certain, in the same form; may be empty
+     * @param known the pairs that are already certain, in the same form
      */
     static int[] of(List<Place> rows, List<Place> stored, int[] known) {
         PlaceMatch match = new PlaceMatch(rows, stored);
@@ -104,7 +104,7 @@ final class PlaceMatch {
         for (int row = 0; row < rows.size(); row++) {
             if (storedOfRow[row] != ABSENT) {
                 Place partner = stored.get(storedOfRow[row]);
-                boolean isKnown = row < known.length && known[row] != ABSENT;
+                boolean isKnown = known[row] != ABSENT;
                 doubtful.set(row, !isKnown && !rows.get(row).isSameAs(partner));
                 hasCommonDescription |= isKnown || rows.get(row).isDescribedLike(partner);
             }

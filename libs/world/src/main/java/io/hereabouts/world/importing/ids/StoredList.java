@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.table.Names;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.ids.StoredPlaces.Stored;
+import java.io.IOException;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -53,7 +54,8 @@ final class StoredList {
     }
 
     /** Groups all stored entities into lists, and compares each list with the file. */
-    static Collection<StoredList> all(StoredPlaces world, FilePlaces file) throws WorldUnavailableException {
+    static Collection<StoredList> all(StoredPlaces world, FilePlaces file)
+            throws IOException, WorldUnavailableException {
         int step = 1 + file.places().size() / MAX_SAMPLED_ROWS;
         HashIndex samples = new HashIndex();
         for (int row = 0; row < file.places().size(); row += step) {

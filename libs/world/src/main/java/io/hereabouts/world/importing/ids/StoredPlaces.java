@@ -3,6 +3,7 @@ package io.hereabouts.world.importing.ids;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.table.KnownIds;
 import io.hereabouts.world.StoredEntities;
 import io.hereabouts.world.WorldUnavailableException;
@@ -10,24 +11,35 @@ import io.hereabouts.world.importing.RawFeature;
 import io.hereabouts.world.importing.ReadProgress;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.importing.guess.IdGuess;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * The fingerprints of the stored entities. A small world model is read once, when it is first needed. A large one is
- * read for each scan, so that it need not fit into memory. Not thread-safe.
+ * The fingerprints of the stored entities. The world model is read once, when it is first needed. The fingerprints are
+ * kept in a temporary file, so that they need not fit into memory. Not thread-safe.
  */
-final class StoredPlaces {
+final class StoredPlaces implements Closeable {
 
-    private static final int MAX_CACHED = 100_000;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int FIELD_BYTES = Integer.BYTES + Place.BYTES + Long.BYTES;
 
     /** The number of features in which {@link #idsOf} looks for stored ids. */
     private static final int SAMPLED_FEATURES = 1_000;
@@ -38,12 +50,15 @@ final class StoredPlaces {
         static Stored of(PhysicalEntity entity) {
             String id = entity.id().value();
             String bareId = id.substring(id.lastIndexOf('/') + 1);
-            long idProperty = entity.properties().values().entrySet().stream()
-                    .filter(property -> property.getValue().equals(bareId))
-                    .map(Map.Entry::getKey)
-                    .min(Comparator.naturalOrder())
-                    .map(column -> cell(column, bareId))
-                    .orElse(0L);
+            String idColumn = null;
+            for (Map.Entry<String, String> property :
+                    entity.properties().values().entrySet()) {
+                if (property.getValue().equals(bareId)
+                        && (idColumn == null || property.getKey().compareTo(idColumn) < 0)) {
+                    idColumn = property.getKey();
+                }
+            }
+            long idProperty = idColumn == null ? 0 : cell(idColumn, bareId);
             return new Stored(id, entity.categories(), Place.of(entity), idProperty);
         }
 
@@ -57,28 +72,32 @@ final class StoredPlaces {
         }
     }
 
-    private static final class TooManyException extends RuntimeException {}
-
     private final StoredEntities world;
-    private final List<Stored> cache = new ArrayList<>();
-    private boolean isRead;
-    private boolean isLarge;
+
+    /** Each combination of categories that occurs, with its number in the file, in the order of the numbers. */
+    private final Map<SortedSet<Category>, Integer> categoryNumbers = new LinkedHashMap<>();
+
+    private @Nullable Path spool;
+    private long size;
 
     StoredPlaces(StoredEntities world) {
         this.world = world;
     }
 
-    boolean isEmpty() throws WorldUnavailableException {
+    boolean isEmpty() throws IOException, WorldUnavailableException {
         read();
-        return !isLarge && cache.isEmpty();
+        return size == 0;
     }
 
-    void scan(Consumer<Stored> each) throws WorldUnavailableException {
-        read();
-        if (isLarge) {
-            scanWorld(each);
-        } else {
-            cache.forEach(each);
+    void scan(Consumer<Stored> each) throws IOException, WorldUnavailableException {
+        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(read()), BUFFER_BYTES))) {
+            List<SortedSet<Category>> categories = List.copyOf(categoryNumbers.keySet());
+            ByteBuffer fields = ByteBuffer.allocate(FIELD_BYTES);
+            for (long i = 0; i < size; i++) {
+                String id = in.readUTF();
+                in.readFully(fields.clear().array());
+                each.accept(new Stored(id, categories.get(fields.getInt()), Place.readFrom(fields), fields.getLong()));
+            }
         }
     }
 
@@ -105,31 +124,42 @@ final class StoredPlaces {
         return HashIndex.combine(HashIndex.hash(column), HashIndex.hash(value));
     }
 
-    /** Passes each entity once, although PostGIS repeats a scan after it has lost its connection. */
-    private void scanWorld(Consumer<Stored> each) throws WorldUnavailableException {
-        HashIndex seen = new HashIndex();
-        world.scan(entity -> {
-            if (seen.put(HashIndex.hash(entity.id().value()), 0) == HashIndex.ABSENT) {
-                each.accept(Stored.of(entity));
-            }
-        });
-    }
-
-    private void read() throws WorldUnavailableException {
-        if (isRead) {
-            return;
+    /** Returns the temporary file, which the first call writes. */
+    private Path read() throws IOException, WorldUnavailableException {
+        if (spool != null) {
+            return spool;
         }
         try {
-            scanWorld(stored -> {
-                if (cache.size() == MAX_CACHED) {
-                    throw new TooManyException();
-                }
-                cache.add(stored);
-            });
-        } catch (TooManyException e) {
-            isLarge = true;
-            cache.clear();
+            spool = TemporaryFiles.createFile(TemporaryFiles.DIRECTORY, "places");
+            try (var out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(spool), BUFFER_BYTES))) {
+                world.scan(entity -> write(Stored.of(entity), out));
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+            return spool;
+        } catch (IOException e) {
+            throw new IOException(TemporaryFiles.cannotKeep("the stored places", e), e);
         }
-        isRead = true;
+    }
+
+    private void write(Stored stored, DataOutputStream out) {
+        ByteBuffer fields = ByteBuffer.allocate(FIELD_BYTES);
+        fields.putInt(categoryNumbers.computeIfAbsent(stored.categories(), _ -> categoryNumbers.size()));
+        stored.place().writeTo(fields);
+        try {
+            out.writeUTF(stored.id());
+            out.write(fields.putLong(stored.idProperty()).array());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        size++;
+    }
+
+    /** Deletes the temporary file. */
+    @Override
+    public void close() throws IOException {
+        if (spool != null) {
+            Files.deleteIfExists(spool);
+        }
     }
 }

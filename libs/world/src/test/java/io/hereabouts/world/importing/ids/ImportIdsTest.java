@@ -221,6 +221,8 @@ class ImportIdsTest {
         "gates, gate/, 1.0|2.0|3.0",
         "export, gate/, 1|2|3.0",
         "export, gate/, 7.0|9.0|4.0",
+        "gates, '', 1.0|2.0|3.0",
+        "export, '', 12.0|9.0|40.0",
         "gates, '', G1| G2 |G3",
         "export, '', ' G1 | G2 | G3 '"
     })
@@ -257,15 +259,24 @@ class ImportIdsTest {
     }
 
     @Test
-    void shouldSeeEachEntityOnceIfAScanRestarts() throws Exception {
-        load("gardens.csv", GARDENS);
-        List<String> ids = new ArrayList<>();
+    void shouldReadTheWorldModelOnceHoweverLargeItIs() throws Exception {
+        load("gates.csv", "id,name,lon,lat~1,North,1,1~2,South,2,2");
+        PhysicalEntity gate = world.values().iterator().next();
+        List<String> scans = new ArrayList<>();
 
-        new StoredPlaces(each ->
-                        Stream.of(world, world).forEach(all -> all.values().forEach(each)))
-                .scan(stored -> ids.add(stored.id()));
+        var settled = ImportIds.settle(
+                List.of(input("gates.csv", "id,name,lon,lat~1,South,2,2", Map.of())),
+                each -> {
+                    scans.add("scan");
+                    for (int i = 0; i <= 100_000; i++) {
+                        each.accept(new PhysicalEntity(EntityId.of("other/x" + i), gate.geometry(), gate.categories()));
+                    }
+                    world.values().forEach(each);
+                },
+                ReadProgress.NONE);
 
-        assertThat(ids).containsExactlyElementsOf(world.keySet());
+        assertThat(write(settled)).containsExactly("gate/2");
+        assertThat(scans).hasSize(1);
     }
 
     @Test
