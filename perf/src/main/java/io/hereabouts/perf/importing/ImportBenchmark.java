@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
         name = "import",
         description = {
             "Measures the CPU time and the peak memory of 'world import'.",
-            "The launcher imports a CSV file of points into Kafka. The baseline is ogr2ogr, which converts the file to a"
-                    + " GeoPackage. A smaller table is imported twice as CSV, and once as a workbook.",
+            "The launcher imports a CSV file of points into Kafka, and then imports it again. The baseline is ogr2ogr,"
+                    + " which converts the file to a GeoPackage. A smaller table is imported as CSV and as a workbook.",
             "Needs GDAL and GNU time."
         },
         footer = "hereabouts perf import --rows 100000")
@@ -66,21 +66,19 @@ public final class ImportBenchmark extends Benchmark {
             String kafka = broker.endpoint("kafka");
             for (int round = 0; round < rounds; round++) {
                 record("ogr2ogr", convert(directory, large));
-                record("import", importFile(directory, large, newWorld(directory, kafka, "large" + round)));
-                List<String> world = newWorld(directory, kafka, "small" + round);
-                record("small CSV", importFile(directory, small, world));
-                record("small CSV again", importFile(directory, small, world));
+                List<String> world = newWorld(directory, kafka, "large" + round);
+                record("import", importFile(directory, large, world));
+                record("import again", importFile(directory, large, world));
+                record("small CSV", importFile(directory, small, newWorld(directory, kafka, "small" + round)));
                 record("workbook", importFile(directory, workbook, newWorld(directory, kafka, "workbook" + round)));
             }
             runs.forEach((name, all) -> result.figure(cpu(name))
                     .figure(Measurement.each(name + ": peak memory", "MB", all, Run::peakMegabytes)));
             result.figure(Measurement.ratio("CPU time, import ÷ ogr2ogr", cpu("import"), cpu("ogr2ogr")))
+                    .figure(Measurement.ratio("CPU time, import again ÷ ogr2ogr", cpu("import again"), cpu("ogr2ogr")))
                     .figure(Measurement.ratio("CPU time, workbook ÷ small CSV", cpu("workbook"), cpu("small CSV")))
                     .invariant("import: new entities", (long) rounds * rows, sum("import", "added"))
-                    .invariant(
-                            "small CSV again: unchanged",
-                            (long) rounds * workbookRows,
-                            sum("small CSV again", "unchanged"))
+                    .invariant("import again: unchanged", (long) rounds * rows, sum("import again", "unchanged"))
                     .invariant("small CSV: new entities", (long) rounds * workbookRows, sum("small CSV", "added"))
                     .invariant("workbook: new entities", (long) rounds * workbookRows, sum("workbook", "added"));
         } catch (IOException e) {

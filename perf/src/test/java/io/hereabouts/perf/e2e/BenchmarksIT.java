@@ -141,6 +141,20 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldCompareAnImportAndItsRepetitionWithOgr2ogr() throws Exception {
+        Result result = Benchmarks.run("import --rows 50 --workbook-rows 20 --rounds 1");
+
+        assertThat(result.figures())
+                .extracting(Measurement::of)
+                .contains("CPU time, import ÷ ogr2ogr", "CPU time, import again ÷ ogr2ogr", "workbook: peak memory");
+        assertThat(result.invariants())
+                .contains(
+                        new Invariant("import: new entities", 50, 50),
+                        new Invariant("import again: unchanged", 50, 50),
+                        new Invariant("workbook: new entities", 20, 20));
+    }
+
+    @Test
     void shouldDeliverFromEdgeToEdge() throws Exception {
         Result result =
                 Benchmarks.run("e2e edges --edges 1,2 --percent 50 --pairs 4 --seconds 1 --warm-up 0 --rounds 1");
