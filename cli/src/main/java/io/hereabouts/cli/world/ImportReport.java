@@ -17,7 +17,8 @@ import org.locationtech.jts.geom.Envelope;
 final class ImportReport {
 
     static final String KEEP_OR_REPLACE =
-            "to keep both, give the new entities other ids with --id-prefix; to replace the old ones, add --yes";
+            "to keep both, give the new entities other ids with --id-prefix; to replace the old ones, add"
+                    + " --replace-other-categories";
 
     private static final int MAX_CATEGORIES = 10;
     private static final int MAX_REPLACEMENTS = 5;

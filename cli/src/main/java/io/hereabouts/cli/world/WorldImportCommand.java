@@ -7,6 +7,7 @@ import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.RefusedRows;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.model.entity.EntityId;
@@ -70,6 +71,12 @@ final class WorldImportCommand implements Callable<Integer> {
             description = "also delete the entities that belong to this source but are no longer in it; the command"
                     + " lists them and asks for confirmation")
     private boolean deleteMissing;
+
+    @Option(
+            names = "--replace-other-categories",
+            description = "replace entities of another category that have the same ids, without asking; --yes confirms"
+                    + " only deletions")
+    private boolean replacesOtherCategories;
 
     @Mixin
     private Confirmation confirmation;
@@ -137,13 +144,14 @@ final class WorldImportCommand implements Callable<Integer> {
             ImportSummary summary = read(files, staged, scope);
             // The target is opened before the comparison, so that Kafka reports if another writer outdates that.
             try (WorldTarget target = dryRun ? WorldTarget.nowhere() : writing.worldTarget()) {
-                return apply(staged, summary, scope, stored, target);
+                return apply(files, staged, summary, scope, stored, target);
             }
         }
     }
 
     /** Compares the entities with the world model, asks for confirmation, writes, and returns the exit code. */
     private int apply(
+            List<WorldFile> files,
             StagedImport staged,
             ImportSummary summary,
             Optional<ImportScope> scope,
@@ -153,7 +161,9 @@ final class WorldImportCommand implements Callable<Integer> {
         // A refused feature without an id may describe any entity.
         long withoutId = scope.map(ImportScope::withoutId).orElse(0L);
         SortedSet<EntityId> missing = new TreeSet<>();
-        ImportEffect effect = staged.compare(stored, summary.byCategory().keySet(), other -> {
+        List<String> prefixes =
+                files.stream().flatMap(file -> file.idPrefixes().stream()).toList();
+        ImportEffect effect = staged.compare(stored, summary.byCategory().keySet(), prefixes, other -> {
             if (withoutId == 0 && scope.isPresent() && scope.get().isMissing(other)) {
                 missing.add(other.id());
             }
@@ -181,15 +191,16 @@ final class WorldImportCommand implements Callable<Integer> {
     }
 
     private void confirmReplacements(ImportEffect effect) throws InputException, FailedException {
-        if (effect.ofOtherCategory() == 0 || confirmation.isGiven()) {
+        if (effect.ofOtherCategory() == 0 || replacesOtherCategories) {
             return;
         }
         ImportReport.otherCategories(effect, /* isDone= */ false)
                 .forEach(spec.commandLine().getErr()::println);
-        if (!confirmation.isPossible()) {
+        Optional<Terminal> terminal = Terminal.find();
+        if (terminal.isEmpty()) {
             throw new InputException("nothing is imported; " + ImportReport.KEEP_OR_REPLACE);
         }
-        if (!confirmation.ask("replace " + Plural.entities(effect.ofOtherCategory()) + "?")) {
+        if (!terminal.get().confirms("replace " + Plural.entities(effect.ofOtherCategory()) + "?")) {
             throw new FailedException("nothing is imported; " + ImportReport.KEEP_OR_REPLACE);
         }
     }

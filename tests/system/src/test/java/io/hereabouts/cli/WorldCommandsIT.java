@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -176,11 +177,16 @@ class WorldCommandsIT {
         CommandResult preview = importPlaces(schools, "--category=school", "--dry-run");
         assertThat(preview.code()).as(preview.err()).isZero();
         assertThat(preview.out())
-                .contains("1 new, 2 changed, 0 unchanged", "place/1 \"Oak Park\" (park, becomes school)", "--yes");
+                .contains("1 new, 2 changed, 0 unchanged", "place/1 \"Oak Park\" (park, becomes school)")
+                .contains("--replace-other-categories");
         assertUsage(importPlaces(schools, "--category=school"), "2 entities of another category would be replaced");
+        assertUsage(
+                importPlaces(schools, "--category=school", "--delete-missing", "--yes"), "--replace-other-categories");
         assertThat(kafka("world", "list").out()).contains("park").doesNotContain("school");
 
-        assertThat(importPlaces(schools, "--category=school", "--yes").code()).isZero();
+        assertThat(importPlaces(schools, "--category=school", "--replace-other-categories")
+                        .code())
+                .isZero();
         assertThat(importPlaces(schools.replace("7,7", "8,8"), "--category=school", "--dry-run")
                         .out())
                 .contains("0 new, 1 changed, 2 unchanged", "place/3 \"Ash School\"");
@@ -190,6 +196,27 @@ class WorldCommandsIT {
                 "1,Oak School,5,5\n2,Elm School,6,north\n", "--category=school", "--delete-missing", "--yes");
         assertThat(refused.code()).as(refused.err()).isEqualTo(4);
         assertThat(importPlaces(schools, "--category=school").out()).contains("1 new, 0 changed, 2 unchanged");
+    }
+
+    @Test
+    @Order(21)
+    void shouldKeepIdsThatWereStoredAsTheTableSpellsThem() throws Exception {
+        // JSON keeps its ids as they are written, as version 4.2.0 also did for tables.
+        Path stored = Files.writeString(directory.resolve("locks.json"), """
+                [{"id": "12.0", "lon": 1, "lat": 1}, {"id": " L7", "lon": 2, "lat": 2}, {"id": "9.0", "lon": 3, "lat": 3}]""");
+        Path table = Files.writeString(directory.resolve("locks.csv"), "id,lon,lat\n12.0,1,1\n L7,5,5\n9.0,3,north\n");
+        String[] options = {"--id=id", "--id-prefix=lock-", "--category=lock", "--delete-missing", "--yes"};
+        assertThat(kafka(Stream.concat(Stream.of("world", "import", stored.toString()), Stream.of(options))
+                                .toArray(String[]::new))
+                        .out())
+                .contains("3 new");
+
+        CommandResult again = kafka(Stream.concat(Stream.of("world", "import", table.toString()), Stream.of(options))
+                .toArray(String[]::new));
+
+        assertThat(again.out()).as(again.err()).contains("0 new, 1 changed, 1 unchanged", "0 of 0 missing");
+        assertThat(kafka("world", "list", "--category=lock").out().lines().map(line -> line.split("  ", 2)[0]))
+                .containsExactly("lock- L7", "lock-12.0", "lock-9.0");
     }
 
     @Test

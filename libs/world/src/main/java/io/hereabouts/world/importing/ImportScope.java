@@ -21,6 +21,7 @@ import java.util.Set;
 public final class ImportScope {
 
     private final IdHashSet ids = new IdHashSet();
+    private final IdHashSet refusedIds = new IdHashSet();
     private final Set<String> prefixes = new HashSet<>();
     private final Set<Category> categories = new HashSet<>();
     private long withoutId;
@@ -36,7 +37,7 @@ public final class ImportScope {
             if (id == null) {
                 withoutId++;
             } else {
-                ids.add(id);
+                refusedIds.add(id);
             }
         }
     }
@@ -59,7 +60,11 @@ public final class ImportScope {
 
     /** Returns true if the entity belongs to the imported files, but none of their features had its id. */
     public boolean isMissing(PhysicalEntity entity) {
-        return !ids.contains(entity.id().value()) && isOwned(entity);
+        String id = entity.id().value();
+        return !ids.contains(id)
+                && !refusedIds.contains(id)
+                && !refusedIds.contains(IdRule.respelled(id, prefixes))
+                && isOwned(entity);
     }
 
     private boolean isOwned(PhysicalEntity entity) {

@@ -1,5 +1,6 @@
 package io.hereabouts.world.writing;
 
+import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.EncodedChanges;
@@ -7,6 +8,7 @@ import io.hereabouts.world.EncodedEntity;
 import io.hereabouts.world.StoredEntities;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.IdHashSet;
+import io.hereabouts.world.importing.IdRule;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,6 +23,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -88,36 +91,69 @@ public final class StagedImport implements AutoCloseable {
     }
 
     /**
-     * Compares the entities with the world model in one scan.
+     * Compares the entities with the world model. An entity that the world model has in its category, but only with
+     * {@linkplain IdRule#respelled another spelling} of its id, gets the stored id. Only that needs a second scan.
      *
      * @param categories the paths of all categories that occur in the import
+     * @param idPrefixes the id prefixes of the imported files
      * @param others receives the stored entities whose ids are not in the import
      */
-    public ImportEffect compare(StoredEntities world, Set<String> categories, Consumer<PhysicalEntity> others)
+    public ImportEffect compare(
+            StoredEntities world, Set<String> categories, List<String> idPrefixes, Consumer<PhysicalEntity> others)
             throws WorldUnavailableException {
         flush();
         var counter = new ImportEffect.Counter(ids, categories);
         BitSet compared = new BitSet();
+        BitSet spelledOtherwise = new BitSet();
+        ToIntFunction<PhysicalEntity> respelled =
+                stored -> numberById.get(IdRule.respelled(stored.id().value(), idPrefixes));
         world.scan(stored -> {
             int number = numberById.get(stored.id().value());
-            if (number == 0) {
-                others.accept(stored);
-                return;
-            }
-            if (compared.get(number)) {
-                // PostGIS repeats a scan after it has lost its connection.
-                return;
-            }
-            compared.set(number);
-            byte[] imported = read(number, /* readsAhead= */ false);
-            if (Arrays.equals(imported, EncodedEntity.of(stored).toBytes())) {
-                counter.addUnchanged();
-                notToWrite.set(number);
+            if (number != 0) {
+                compared.set(number);
+                byte[] imported = read(number, /* readsAhead= */ false);
+                if (Arrays.equals(imported, EncodedEntity.of(stored).toBytes())) {
+                    counter.addUnchanged();
+                    notToWrite.set(number);
+                } else {
+                    counter.add(stored, EncodedEntity.fromBytes(imported).decode());
+                }
+            } else if (respelled.applyAsInt(stored) != 0) {
+                spelledOtherwise.set(respelled.applyAsInt(stored));
             } else {
-                counter.add(stored, EncodedEntity.fromBytes(imported).decode());
+                others.accept(stored);
             }
         });
+        if (!spelledOtherwise.isEmpty()) {
+            world.scan(stored -> {
+                int number = respelled.applyAsInt(stored);
+                if (numberById.get(stored.id().value()) == 0 && spelledOtherwise.get(number)) {
+                    if (!compared.get(number) && takeIdOf(stored, number, counter)) {
+                        compared.set(number);
+                    } else {
+                        others.accept(stored);
+                    }
+                }
+            });
+        }
         return counter.effect();
+    }
+
+    /** Gives an entity the id of a stored entity if both have a top-level category in common, and returns whether so. */
+    private boolean takeIdOf(PhysicalEntity stored, int number, ImportEffect.Counter counter) {
+        PhysicalEntity imported =
+                EncodedEntity.fromBytes(read(number, /* readsAhead= */ false)).decode();
+        if (imported.categories().stream().noneMatch(each -> stored.isA(Category.of(each.topLevel())))) {
+            return false;
+        }
+        var renamed =
+                new PhysicalEntity(stored.id(), imported.geometry(), imported.categories(), imported.properties());
+        counter.add(stored, renamed);
+        notToWrite.set(number);
+        if (!renamed.equals(stored)) {
+            add(renamed);
+        }
+        return true;
     }
 
     /** Passes the new and the changed entities to a target. The caller must then call {@link WorldTarget#finish}. */
@@ -188,10 +224,7 @@ public final class StagedImport implements AutoCloseable {
     }
 
     private static UncheckedIOException failed(IOException e) {
-        return new UncheckedIOException(
-                "cannot keep the import in a temporary file in " + TemporaryFiles.DIRECTORY + ": " + e.getMessage()
-                        + "; choose another directory with -Djava.io.tmpdir=DIRECTORY in HEREABOUTS_JAVA_OPTS",
-                e);
+        return new UncheckedIOException(TemporaryFiles.cannotKeep("the import", e), e);
     }
 
     /** Deletes the temporary file. */

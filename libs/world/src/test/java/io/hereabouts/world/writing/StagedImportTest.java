@@ -94,10 +94,35 @@ class StagedImportTest {
     }
 
     @Test
-    void shouldCountAnEntityOnceIfTheScanIsRepeatedAfterALostConnection() throws Exception {
-        PhysicalEntity park = entity("0", "park", 1);
+    void shouldKeepAnIdThatWasStoredAsATableSpellsIt() throws Exception {
+        try (StagedImport staged = new StagedImport();
+                WorldTarget target = WorldTarget.nowhere()) {
+            List.of(entity("1", "gate", 1), entity("g-2", "gate", 5), entity("3", "gate", 3), entity("4", "gate", 4))
+                    .forEach(staged::add);
+            List<PhysicalEntity> stored = List.of(
+                    entity("1.0", "gate", 1),
+                    entity("g- 2 ", "gate", 2),
+                    entity("3.0", "gate", 3),
+                    entity("3", "gate", 3),
+                    entity("4.0", "park", 4));
+            List<String> others = new ArrayList<>();
 
-        assertThat(compare(List.of(park, park), List.of(park))).isEqualTo(new ImportEffect(0, 0, 1, 0, List.of()));
+            ImportEffect effect = staged.compare(
+                    stored::forEach,
+                    Set.of("gate"),
+                    List.of("g-"),
+                    other -> others.add(other.id().value()));
+            staged.writeTo(target);
+            target.finish();
+
+            assertThat(List.of(effect.added(), effect.changed(), effect.unchanged()))
+                    .containsExactly(1L, 1L, 2L);
+            assertThat(effect.replacements())
+                    .extracting(ImportEffect.Replacement::id)
+                    .containsExactly("g- 2 ");
+            assertThat(others).containsExactly("3.0", "4.0");
+            assertThat(target.written()).isEqualTo(2);
+        }
     }
 
     @Test
@@ -106,7 +131,8 @@ class StagedImportTest {
                 WorldTarget target = WorldTarget.nowhere()) {
             List.of(entity("same", "a", 5), entity("same", "a", 1), entity("moved", "a", 2), entity("new", "a", 3))
                     .forEach(staged::add);
-            staged.compare(List.of(entity("same", "a", 1), entity("moved", "a", 1))::forEach, Set.of("a"), _ -> {});
+            staged.compare(
+                    List.of(entity("same", "a", 1), entity("moved", "a", 1))::forEach, Set.of("a"), List.of(), _ -> {});
 
             staged.writeTo(target);
             target.finish();
@@ -136,7 +162,7 @@ class StagedImportTest {
                 .collect(Collectors.toSet());
         try (StagedImport staged = new StagedImport()) {
             imported.forEach(staged::add);
-            return staged.compare(stored::forEach, categories, others::add);
+            return staged.compare(stored::forEach, categories, List.of(), others::add);
         }
     }
 
