@@ -248,6 +248,10 @@ public final class ReplayCommand implements Callable<Integer> {
             throw new InputException(
                     "--mqtt publishes at QoS 1, but qos of --mapping " + mapping + " is " + read.qos());
         }
+        if (read.shared().hasTwoTimes()) {
+            throw new InputException("--mqtt sends one time for a message and its position, but --mapping " + mapping
+                    + " has both time and location.time; replay without --mqtt, or remove one of them");
+        }
         try {
             return MqttPublicationSink.open(
                     MqttAddress.parse(mqtt), access.applyTo(Mqtt5Client.builder()), prefix.names());

@@ -2,21 +2,21 @@ package io.hereabouts.connectors.replay;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.rules.device.Metadata;
-import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param publicationId 32 hexadecimal digits, from {@link PublicationIds}
  * @param location the row's position, which is 0,0 if the device had no fix; null if the row has none
  * @param accuracy the accuracy of the position in meters; 0 if it is unknown
+ * @param fixTime the time of the position in milliseconds since 1970; empty if that is the time of the row
  * @param geofence the valid text of the message's geofence; null if it has none
  * @param expires when the message ends, in milliseconds since 1970
  */
@@ -41,6 +42,7 @@ record ReplayedReading(
         String payload,
         @Nullable Location location,
         float accuracy,
+        OptionalLong fixTime,
         @Nullable String geofence,
         OptionalLong expires) {
 
@@ -65,6 +67,7 @@ record ReplayedReading(
                 payload,
                 at != null ? at.location() : metadata.hasRejectedPosition() ? NO_FIX : null,
                 at == null ? 0 : at.accuracy(),
+                at == null || at.time().equals(metadata.time()) ? OptionalLong.empty() : at.time(),
                 metadata.geofence(),
                 metadata.expires());
     }
@@ -76,15 +79,19 @@ record ReplayedReading(
     /** @param now the time from which the Message Expiry Interval counts, in milliseconds since 1970 */
     Publication publication(
             RowMapping mapping, String publisher, List<UserProperty> properties, UserPropertyNames names, long now) {
-        List<UserProperty> all = geofence == null
-                ? properties
-                : Stream.concat(properties.stream(), Stream.of(new UserProperty(names.geofence(), geofence)))
-                        .toList();
+        List<UserProperty> all = new ArrayList<>(properties);
+        if (geofence != null) {
+            all.add(new UserProperty(names.geofence(), geofence));
+        }
+        if (fixTime.isPresent()) {
+            // Without this property, the time of the fix would count as the time of the message.
+            all.add(new UserProperty(names.eventTime(), Timestamps.format(eventTime)));
+        }
         return new Publication(
                 topic.value(),
                 location == null || location.isNoFix()
                         ? null
-                        : new LonLat(location.lon(), location.lat(), accuracy, /* shown= */ true, null),
+                        : new ReportedLocation(location, accuracy, fixTime).toRecord(/* shown= */ true),
                 geofence,
                 publicationId,
                 publisher,

@@ -54,14 +54,19 @@ final class SortRun implements Readings {
             out.writeDouble(location.lat());
         }
         out.writeFloat(r.accuracy());
+        write(out, r.fixTime());
         String geofence = r.geofence();
         out.writeBoolean(geofence != null);
         if (geofence != null) {
             write(out, geofence);
         }
-        out.writeBoolean(r.expires().isPresent());
-        if (r.expires().isPresent()) {
-            out.writeLong(r.expires().getAsLong());
+        write(out, r.expires());
+    }
+
+    private static void write(DataOutputStream out, OptionalLong time) throws IOException {
+        out.writeBoolean(time.isPresent());
+        if (time.isPresent()) {
+            out.writeLong(time.getAsLong());
         }
     }
 
@@ -91,8 +96,13 @@ final class SortRun implements Readings {
                 text(),
                 in.readBoolean() ? new Location(in.readDouble(), in.readDouble()) : null,
                 in.readFloat(),
+                optionalTime(),
                 in.readBoolean() ? text() : null,
-                in.readBoolean() ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
+                optionalTime());
+    }
+
+    private OptionalLong optionalTime() throws IOException {
+        return in.readBoolean() ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
     private String text() throws IOException {

@@ -36,6 +36,7 @@ class ReadingSortTest {
                     "{\"n\":" + line + "}",
                     line % 2 == 0 ? null : new Location(random.nextDouble(180), random.nextDouble(90)),
                     line % 3,
+                    line % 4 == 1 ? OptionalLong.of(-line) : OptionalLong.empty(),
                     line % 5 == 0 ? "AROUND (" + line + ")" : null,
                     line % 7 == 0 ? OptionalLong.of(line) : OptionalLong.empty()));
         }

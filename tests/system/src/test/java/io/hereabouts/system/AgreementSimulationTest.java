@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.connectors.replay.RecordMapper;
+import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.feed.SourceWithoutKafka;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.ogc.OgcWithoutHttp;
@@ -228,6 +230,54 @@ class AgreementSimulationTest implements Agreement.Api {
         catchUp(start + 2L * Town.ROUND - 2);
 
         agreement.check(start, now().getEpochSecond(), now().getEpochSecond(), stateAlarms);
+    }
+
+    @Test
+    void shouldGiveReplayedFixesThatAreOlderThanTheirMessagesTheLiveTrack() throws Exception {
+        RecordMapper replay = new RecordMapper(RowMapping.parseForRecords("""
+                to: town/van/{payload.id}/main
+                entity: van/{payload.id}
+                time: payload.time
+                location: {lon: payload.lon, lat: payload.lat, time: payload.fixed}
+                fields: {temp: payload.temp}
+                """), UserPropertyNames.DEFAULT);
+        List<UserProperty> mark = List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT));
+        long start = now().getEpochSecond();
+        // The van is parked during three of its messages, which repeat one fix.
+        List<Integer> fixed = List.of(0, 10, 10, 10, 60);
+        for (int i = 0; i < fixed.size(); i++) {
+            long time = start + 15L * i;
+            long fix = start + fixed.get(i);
+            double lon = 13.405 + fixed.get(i) / 1e5;
+            passUntil(time);
+            var message = new Message(
+                    "van/1", "town/van/1/main", time, Optional.of(lon), Map.of("temp", Optional.of(i)), false, false);
+            tracker.publish(
+                    "van/1", publication(message).setLocation(new LonLat(lon, Town.LATITUDE, 0f, true, fix * 1_000)));
+            // Van 1 has sent the rows live before, and van 2 has not.
+            for (int id : List.of(1, 2)) {
+                byte[] row = """
+                        {"id": %d, "time": %d, "fixed": %d, "lon": %s, "lat": %s, "temp": %d}""".formatted(id, time, fix, lon, Town.LATITUDE, i).getBytes(UTF_8);
+                replay.map(new ConsumerRecord<>("log", 0, i, null, row), row, mark)
+                        .publications()
+                        .forEach(each -> tracker.write(each.entity().value(), Framing.encode(each.publication())));
+            }
+        }
+        catchUp(start + 70);
+
+        for (String van : List.of("van/1", "van/2")) {
+            assertThat(new HistoryQueries(database)
+                            .track(EntityId.of(van), TimeRange.ALL, null, 100)
+                            .items())
+                    .as(van)
+                    .map(point -> point.time().getEpochSecond() - start)
+                    .containsExactly(0L, 10L, 60L);
+            assertThat(series(List.of(van), "temp", "sample", start, start + 70).findValues("count").stream()
+                            .mapToInt(JsonNode::asInt)
+                            .sum())
+                    .as(van)
+                    .isEqualTo(fixed.size());
+        }
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +51,6 @@ public record DeviceMessage(
      */
     @Override
     public long toMillis(LocalDateTime time, ZoneId zone, @Nullable EntityId entity) {
-        ZonedDateTime zoned = time.atZone(zone);
-        long earlier = zoned.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();
-        long later = zoned.withLaterOffsetAtOverlap().toInstant().toEpochMilli();
-        return Math.abs(later - arrival) < Math.abs(earlier - arrival) ? later : earlier;
+        return MappingInput.nearest(time, zone, arrival);
     }
 }

@@ -145,15 +145,15 @@ public final class Mapping {
 
     /** Parses a mapping like {@link #read}, for the answers of an HTTP feed, which may have 50,000 items. */
     public static Mapping readForFeed(StrictObject written) {
+        if (written.has("time") && written.hasObjectWith("location", "time")) {
+            written.problem("time", "is also in 'location', expected only one of the two in the mapping of a feed");
+        }
         return read(written, Set.of("arrival"), MappingLimits.FEED);
     }
 
     private static Mapping read(StrictObject written, Set<String> variables, MappingLimits limits) {
         if (Stream.of("format", "each", "fields").noneMatch(written::has)) {
             written.require("to");
-        }
-        if (written.has("time") && written.hasObjectWith("location", "time")) {
-            written.problem("time", "is also in 'location', expected only one of the two");
         }
         if (written.has("message-id")) {
             written.problem("message-id", "is only for publish rules");
@@ -236,6 +236,11 @@ public final class Mapping {
                 || (doubts.ofFix() && ofFix != null && ofFix.zone() == null);
     }
 
+    /** Returns whether the mapping reads one time for a message, and another one for its fix. */
+    public boolean hasTwoTimes() {
+        return fixTime != null && !fixTime.equals(time);
+    }
+
     boolean hasEntity() {
         return entity != null;
     }
@@ -286,7 +291,7 @@ public final class Mapping {
                 at = at.dated(
                         fixTime == null || fixTime.equals(time)
                                 ? millis
-                                : OptionalLong.of(fixTime.millis(evaluation, id)));
+                                : OptionalLong.of(fixTime.millisOfFix(evaluation, id, millis)));
             }
         } catch (MissingValueException e) {
             // With the time of the message, an old fix would pass for a new one.

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,4 +35,12 @@ public interface MappingInput {
      * @throws java.time.DateTimeException if the time is not accepted; the message gives the reason
      */
     long toMillis(LocalDateTime time, ZoneId zone, @Nullable EntityId entity);
+
+    /** Returns the occurrence of a local time that is nearest to another time, both in milliseconds since 1970. */
+    static long nearest(LocalDateTime time, ZoneId zone, long other) {
+        ZonedDateTime zoned = time.atZone(zone);
+        long earlier = zoned.withEarlierOffsetAtOverlap().toInstant().toEpochMilli();
+        long later = zoned.withLaterOffsetAtOverlap().toInstant().toEpochMilli();
+        return Math.abs(later - other) < Math.abs(earlier - other) ? later : earlier;
+    }
 }

@@ -66,13 +66,23 @@ record TimeRule(
 
     /** Returns the time of a message about an entity, in milliseconds since 1970. */
     long millis(Evaluation evaluation, @Nullable EntityId entity) throws MissingValueException {
+        return millisOfFix(evaluation, entity, OptionalLong.empty());
+    }
+
+    /** Returns the time of a fix like {@link #millis}, for a message whose own time may be known. */
+    long millisOfFix(Evaluation evaluation, @Nullable EntityId entity, OptionalLong ofMessage)
+            throws MissingValueException {
         TemporalAccessor time = parse(value.text(evaluation).strip());
         // A fixed offset, as in a guessed rule, is wrong for half of the year where the clocks change.
         evaluation.isZoneInDoubt = time instanceof LocalDateTime && (zone == null || zone instanceof ZoneOffset);
         try {
-            return time instanceof LocalDateTime local
-                    ? evaluation.input.toMillis(local, zoneOf(local, evaluation), entity)
-                    : ((Instant) time).toEpochMilli();
+            if (!(time instanceof LocalDateTime local)) {
+                return ((Instant) time).toEpochMilli();
+            }
+            // A replay resolves a repeated hour by the order of an entity's times, which an older fix would break.
+            return ofMessage.isPresent()
+                    ? MappingInput.nearest(local, zoneOf(local, evaluation), ofMessage.getAsLong())
+                    : evaluation.input.toMillis(local, zoneOf(local, evaluation), entity);
         } catch (DateTimeException e) {
             throw MissingValueException.rejection(String.valueOf(e.getMessage()));
         }

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -222,7 +221,7 @@ class DerivationTest {
     void shouldRefuseTheKeysThatOnlyAnEdgeCanApply() {
         String mapping = "{to: out, message-id: /id, time: /t, location: {lon: /x, lat: /y, time: /f}}";
 
-        assertThatThrownBy(() -> StrictObject.readYaml(mapping, "keys", keys -> Mapping.read(keys, Set.of())))
+        assertThatThrownBy(() -> StrictObject.readYaml(mapping, "keys", Mapping::readForFeed))
                 .hasMessageContainingAll("is also in 'location'", "is only for publish rules");
     }
 
