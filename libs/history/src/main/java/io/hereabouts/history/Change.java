@@ -71,6 +71,11 @@ sealed interface Change {
                     segment, entity, other, hash, shape, offset, arrived, location, topic, json, rawPayload, isRefresh);
         }
 
+        Message withSegment(MessageSegment.Key other) {
+            return new Message(
+                    other, entity, time, hash, shape, offset, arrived, location, topic, json, rawPayload, isRefresh);
+        }
+
         /** Returns the values that are the same in all duplicates of the publication. */
         List<Object> key() {
             return List.of(entity, time, hash);

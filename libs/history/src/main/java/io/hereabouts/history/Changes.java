@@ -94,8 +94,8 @@ final class Changes {
 
     /**
      * Returns the rules that select a publication. The rule for {@link Recording#POSITIONS} comes last. It applies if
-     * no other rule does, or if the publication is read again for a new rule, so that a new rule never shortens the
-     * time for which a position is kept. Most publications are not recorded, so this method does not decode the record.
+     * no other rule does, or if the publication is read again for a new rule, in which case {@link StoredFixes} has the
+     * last word. Many publications are not recorded, so this method does not decode the record.
      */
     private static List<HistoryRule> rulesOf(
             ConsumerRecord<byte[], byte[]> record, String topic, RecordedTopic source, Predicate<HistoryRule> isPending)

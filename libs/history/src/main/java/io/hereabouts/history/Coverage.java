@@ -162,6 +162,9 @@ public record Coverage(
             if (recorded.intersects(asked) && expired.intersects(asked) && hasOnlyReadings(sql, rule.recording)) {
                 taken.removeAll(expired);
             }
+            if (rule.recording.positionsBefore() != null) {
+                taken.remove(Range.lessThan(rule.recording.positionsBefore()));
+            }
             recorded.removeAll(taken);
         }
         others.forEach(each -> recorded.addAll(each.covered(now)));

@@ -74,6 +74,11 @@ record MessageSegment(
             return kind == Kind.REPLAYED;
         }
 
+        /** Returns whether these are positions that a rule selects too. */
+        boolean isMixed() {
+            return rules.size() > 1 && rules.getLast().topic().equals(Recording.POSITIONS);
+        }
+
         String filters() {
             return rules.stream().map(rule -> rule.topic().value()).sorted().collect(Collectors.joining("\n"));
         }
@@ -126,6 +131,11 @@ record MessageSegment(
 
     boolean isOfFeed() {
         return kind.isOfFeed();
+    }
+
+    /** Returns whether the messages were recorded as positions, and a rule that was added later selects them too. */
+    boolean isMixed() {
+        return filters.size() > 1 && filters.contains(Recording.POSITIONS);
     }
 
     static String table(long id) {

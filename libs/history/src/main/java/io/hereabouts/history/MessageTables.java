@@ -25,11 +25,11 @@ final class MessageTables {
     private MessageTables() {}
 
     static void insert(Sql sql, List<Message> messages) throws SQLException {
-        List<Message> kept = Erasures.withoutErased(sql, messages);
+        List<Message> kept = StoredFixes.withKeepOfPositions(sql, Erasures.withoutErased(sql, messages));
         insertAll(sql, kept.stream().filter(message -> !message.isOnlyFix()));
         List<Message> fixes = kept.stream().filter(Message::isOnlyFix).toList();
         if (!fixes.isEmpty()) {
-            insertAll(sql, RepeatedFixes.without(sql, fixes).stream());
+            insertAll(sql, StoredFixes.withoutRepeated(sql, fixes).stream());
         }
     }
 
@@ -147,15 +147,28 @@ final class MessageTables {
                 Message::key);
     }
 
-    /** Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. */
+    /**
+     * Drops one segment that none of its rules keeps any longer. Returns false if there is no such segment. A mixed
+     * segment that is only kept for its positions becomes a segment of positions, so that it gives way like these.
+     */
     static boolean dropExpired(Sql sql, Instant now) throws SQLException {
         List<Recording> recordings = Recording.all(sql);
         for (MessageSegment segment : MessageSegment.all(sql)) {
-            if (recordings.stream()
+            List<Recording> keeping = recordings.stream()
                     .filter(recording -> segment.filters().contains(recording.filter()))
-                    .allMatch(recording -> segment.lastArrived().isBefore(recording.keptSince(now)))) {
+                    .filter(recording -> !segment.lastArrived().isBefore(recording.keptSince(now)))
+                    .toList();
+            if (keeping.isEmpty()) {
                 drop(sql, segment);
                 return true;
+            }
+            if (segment.isMixed() && keeping.stream().allMatch(Recording::isPositions)) {
+                sql.update(
+                        "UPDATE segments SET topic_filters = ?, name = name || ' closed ' || id"
+                                + " WHERE id = ? AND last_arrived = ?",
+                        Recording.POSITIONS.value(),
+                        segment.id(),
+                        segment.lastArrived());
             }
         }
         return false;

@@ -16,8 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rule the name of the rule; null if the rule has been removed
  * @param expiredBefore rows that arrived before this time may have been deleted, even if {@code keep} was raised since
+ * @param positionsBefore the positions on these topics that arrived before this time are kept as {@link #POSITIONS}
+ *     too, because they were recorded before the rule was added; null if no such time is known
  */
-record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instant expiredBefore) {
+record Recording(
+        TopicFilter filter,
+        @Nullable String rule,
+        int keepDays,
+        Instant expiredBefore,
+        @Nullable Instant positionsBefore) {
 
     /** The topic filter that stands for events and visits. No rule can have it, because it begins with a dollar. */
     static final TopicFilter EVENTS = TopicFilter.parse(TrackerTopics.EVENTS + "#");
@@ -33,9 +40,14 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
 
     static List<Recording> all(Sql sql) throws SQLException {
         return sql.list(
-                new Select("topic_filter, rule, keep_days, expired_before", "recordings").then("ORDER BY topic_filter"),
+                new Select("topic_filter, rule, keep_days, expired_before, positions_before", "recordings")
+                        .then("ORDER BY topic_filter"),
                 row -> new Recording(
-                        TopicFilter.parse(row.getString(1)), row.getString(2), row.getInt(3), sql.time(row, 4)));
+                        TopicFilter.parse(row.getString(1)),
+                        row.getString(2),
+                        row.getInt(3),
+                        sql.time(row, 4),
+                        sql.optionalTime(row, 5)));
     }
 
     /** Stores the current rules, and marks all other rules as removed. */
@@ -50,10 +62,13 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
     }
 
     private static void store(Sql sql, List<HistoryRule> rules, String onConflict) throws SQLException {
+        String watermarkOfPositions = "(SELECT max(slowest) FROM (SELECT min(watermark) AS slowest FROM checkpoints"
+                + " WHERE topic_filter = ? GROUP BY topic_id HAVING count(*) >= max(partitions)) generations)";
         sql.batch(
-                "INSERT INTO recordings VALUES (?, ?, ?, ?) ON CONFLICT (topic_filter) " + onConflict,
+                "INSERT INTO recordings (topic_filter, rule, keep_days, expired_before, positions_before)"
+                        + " VALUES (?, ?, ?, ?, " + watermarkOfPositions + ") ON CONFLICT (topic_filter) " + onConflict,
                 rules,
-                rule -> List.of(rule.topic().value(), rule.name(), rule.keepDays(), Instant.EPOCH));
+                rule -> List.of(rule.topic().value(), rule.name(), rule.keepDays(), Instant.EPOCH, POSITIONS.value()));
     }
 
     /** Advances {@link #expiredBefore}. Call this method before deleting expired rows. */
@@ -72,6 +87,14 @@ record Recording(TopicFilter filter, @Nullable String rule, int keepDays, Instan
                 "UPDATE recordings SET expired_before = ? WHERE topic_filter = ? AND expired_before < ?",
                 filters,
                 filter -> List.of(before, filter.value(), before));
+    }
+
+    /** Notes that positions from before these rules were added are deleted together with the rules' messages. */
+    static void clearPositionsBefore(Sql sql, List<TopicFilter> filters) throws SQLException {
+        sql.batch(
+                "UPDATE recordings SET positions_before = NULL WHERE topic_filter = ?",
+                filters,
+                filter -> List.of(filter.value()));
     }
 
     boolean isEvents() {

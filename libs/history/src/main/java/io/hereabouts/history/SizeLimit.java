@@ -2,9 +2,11 @@ package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.model.topic.TopicFilter;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -33,6 +35,10 @@ final class SizeLimit {
 
     /** The bytes of an event's other columns, its visit and their index entries. */
     private static final int EVENT_OVERHEAD = 600;
+
+    /** The recording of a segment in SQL. A mixed segment counts for its rules, because these have asked for it. */
+    private static final String RECORDING =
+            "replace(replace(topic_filters, '%1$s\n', ''), '\n%1$s', '')".formatted(Recording.POSITIONS.value());
 
     private SizeLimit() {}
 
@@ -73,13 +79,12 @@ final class SizeLimit {
         // The candidates are read before the sizes. Otherwise two recorders could each delete for the same excess.
         List<Long> largest = oldestSegment(
                 sql,
-                "topic_filters = (SELECT topic_filters FROM segments"
-                        + " GROUP BY topic_filters ORDER BY sum(bytes) DESC LIMIT 1)");
+                "%1$s = (SELECT %1$s FROM segments GROUP BY 1 ORDER BY sum(bytes) DESC LIMIT 1)".formatted(RECORDING));
         List<Long> positions = oldestSegment(sql, "topic_filters = ?", Recording.POSITIONS.value());
         List<Instant> hours = sql.list(
                 new Select("arrived", "event_sizes").then("ORDER BY arrived LIMIT 1"), row -> sql.time(row, 1));
         LongSummaryStatistics messages = new LongSummaryStatistics();
-        sql.list(new Select("sum(bytes)", "segments").then("GROUP BY topic_filters"), row -> row.getLong(1))
+        sql.list(new Select("sum(bytes)", "segments").then("GROUP BY " + RECORDING), row -> row.getLong(1))
                 .forEach(messages::accept);
         long events = sql.number(new Select("sum(bytes)", "event_sizes"));
         if (messages.getSum() + events <= maxBytes) {
@@ -100,8 +105,13 @@ final class SizeLimit {
         for (MessageSegment segment : MessageSegment.all(sql)) {
             if (segments.contains(segment.id())) {
                 MessageTables.drop(sql, segment);
-                Recording.markDeleted(
-                        sql, segment.filters(), segment.lastArrived().plusMillis(1));
+                List<TopicFilter> filters = new ArrayList<>(segment.filters());
+                if (segment.isMixed()) {
+                    // The positions on other topics remain.
+                    filters.remove(Recording.POSITIONS);
+                    Recording.clearPositionsBefore(sql, filters);
+                }
+                Recording.markDeleted(sql, filters, segment.lastArrived().plusMillis(1));
             }
         }
         return true;

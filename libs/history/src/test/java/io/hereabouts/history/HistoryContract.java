@@ -1978,7 +1978,7 @@ abstract class HistoryContract {
         Partition log = new Partition()
                 .add(day(0), VAN, fix("fleet/7", day(0), 1, "0"))
                 .add(day(1), VAN, fix("fleet/7", day(1), 1, "1"))
-                .add(day(1), "bike/1", fix("bikes/1", day(1), 1, "1"));
+                .add(day(2), "bike/1", fix("bikes/1", day(2), 1, "1"));
         log.recordWith(POSITIONS);
         log.start = 1;
         log.add(day(2), VAN, fix("fleet/7", day(2), 1, "2")).recordWith(POSITIONS, FLEET);
@@ -2001,9 +2001,10 @@ abstract class HistoryContract {
         Recorder.deleteExpired(database, day(10));
         assertThat(payloads(VAN)).as("recorded before the rule was added").containsExactly("0", "1");
         assertThat(payloads("bike/1")).containsExactly("1");
-        assertThat(queries.positionCoverage(van, List.of("fleet/7"), range, day(9))
+        assertThat(queries.positionCoverage(van, List.of("fleet/7"), new TimeRange(day(0), day(3)), day(9))
                         .notRecorded())
-                .containsExactly(new TimeRange(day(1), day(2)));
+                .as("only the time since the rule was added")
+                .containsExactly(new TimeRange(day(2), day(3)));
         assertThat(queries.positionCoverage(null, List.of("bikes/1"), range, day(9))
                         .notRecorded())
                 .isEmpty();
@@ -2087,6 +2088,84 @@ abstract class HistoryContract {
         assertThat(payloads(VAN)).containsExactly("0");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldNotKeepThePositionsOfAShortRuleLongerAfterANewRule(boolean isReplaced) throws Exception {
+        HistoryRule van = rule("fleet/7", 1);
+        Partition log = new Partition().add(NOON, VAN, fix("fleet/7", NOON, 1, "before"));
+        log.recordWith(POSITIONS);
+        log.add(NOON, VAN, fix("fleet/7", NOON.minusSeconds(60), 1, "1")).recordWith(POSITIONS, van);
+        log.recordWith(isReplaced ? new HistoryRule[] {POSITIONS, FLEET} : new HistoryRule[] {POSITIONS, van, FLEET});
+
+        Recorder.deleteExpired(database, day(4));
+
+        assertThat(track(VAN, TimeRange.ALL, 10)).map(TrackPoint::time).containsExactly(NOON);
+    }
+
+    @Test
+    void shouldKeepAnOlderFixAsLongAsANewRuleKeepsItsMessage() throws Exception {
+        Partition log = new Partition();
+        for (int minute = 1; minute <= 2; minute++) {
+            Publication status = fix("fleet/7", NOON.plusSeconds(60L * minute), 1, "1");
+            status.put("location", new LonLat(1.0, 0.0, 0f, false, NOON.toEpochMilli()));
+            log.add(NOON.plusSeconds(60L * minute), VAN, status);
+        }
+        log.recordWith(POSITIONS);
+        log.recordWith(POSITIONS, rule("fleet/#", 90));
+
+        Recorder.deleteExpired(database, day(60));
+
+        assertThat(track(VAN, TimeRange.ALL, 10)).map(TrackPoint::time).containsExactly(NOON);
+    }
+
+    @Test
+    void shouldDeleteThePositionsOfANewRuleFirstOnceThatRuleNoLongerKeepsThem() throws Exception {
+        Partition log = new Partition().add(day(0), VAN, fix("fleet/7", day(0), 1, "0"));
+        log.recordWith(POSITIONS);
+        for (int day = 7; day < 9; day++) {
+            log.add(day(day), "bike/1", fix("bikes/1", day(day), 1, "1"));
+        }
+        log.recordWith(POSITIONS, FLEET, rule("bikes/#", 90));
+        Recorder.deleteExpired(database, day(9));
+        assertThat(payloads(VAN)).hasSize(1);
+
+        // The first segment is the one from which the new rule has taken the position.
+        trimOneSegment();
+        trimOneSegment();
+
+        assertThat(payloads(VAN)).isEmpty();
+        assertThat(payloads("bike/1")).hasSize(2);
+    }
+
+    @Test
+    void shouldReportOnlyTheTopicsOfANewRuleAsAGapWhenItsOldestPositionsGiveWay() throws Exception {
+        Partition log = new Partition()
+                .add(day(0), "bike/1", fix("bikes/1", day(0), 1, "1"))
+                .add(day(1), VAN, fix("fleet/7", day(1), 1, "1"));
+        log.recordWith(POSITIONS);
+        // The rule must be large, because positions give way first while they take a tenth of the limit.
+        String large = "\"" + "x".repeat(1_000) + "\"";
+        IntStream.range(0, 1_000).forEach(i -> log.add(day(2), "van/8", fix("fleet/8", day(2), 1, large)));
+        log.recordWith(POSITIONS, FLEET);
+
+        trimOneSegment();
+
+        assertThat(payloads(VAN)).isEmpty();
+        assertThat(countMessages()).isEqualTo(1_001);
+        TimeRange range = new TimeRange(day(0), day(1));
+        assertThat(queries.positionCoverage(null, List.of("bikes/1"), range, day(2))
+                        .notRecorded())
+                .isEmpty();
+        assertThat(queries.positionCoverage(null, List.of("fleet/7"), range, day(2))
+                        .notRecorded())
+                .containsExactly(range);
+    }
+
+    private void trimOneSegment() throws HistoryException {
+        long bytes = database.read(sql -> sql.number(new Select("sum(bytes)", "segments")));
+        assertThat(Recorder.trim(database, bytes - 1)).isTrue();
+    }
+
     @Test
     void shouldEraseAndLimitPositionsLikeOtherMessages() throws Exception {
         new Partition()
@@ -2108,9 +2187,8 @@ abstract class HistoryContract {
             log.add(day(day), VAN, fix("fleet/7", day(day), 1, "1"));
         }
         log.recordWith(POSITIONS, FLEET);
-        long bytes = database.read(sql -> sql.number(new Select("sum(bytes)", "segments")));
 
-        assertThat(Recorder.trim(database, bytes - 1)).isTrue();
+        trimOneSegment();
 
         assertThat(payloads(VAN)).hasSize(3);
         assertThat(payloads("bike/1")).isEmpty();
