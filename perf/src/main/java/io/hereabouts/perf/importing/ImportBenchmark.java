@@ -7,6 +7,7 @@ import io.hereabouts.perf.harness.Processes;
 import io.hereabouts.perf.harness.Range;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.perf.harness.TempDirectory;
+import io.hereabouts.perf.harness.TimedRun;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.testkit.process.ChildProcess;
 import java.io.BufferedWriter;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -49,10 +49,7 @@ public final class ImportBenchmark extends Benchmark {
     @Range(min = 1, max = 100)
     private int rounds = 3;
 
-    /** One finished process, without Kafka's share of the work. */
-    private record Run(double cpuSeconds, double peakMegabytes, String output) {}
-
-    private final Map<String, List<Run>> runs = new LinkedHashMap<>();
+    private final Map<String, List<TimedRun>> runs = new LinkedHashMap<>();
 
     @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
@@ -62,7 +59,7 @@ public final class ImportBenchmark extends Benchmark {
             String large = writeTable(directory.resolve("large.csv"), rows);
             String small = writeTable(directory.resolve("small.csv"), workbookRows);
             String workbook = directory.resolve("small.xlsx").toString();
-            run(directory, List.of("ogr2ogr", "-oo", "AUTODETECT_TYPE=YES", workbook, small));
+            TimedRun.of(directory, List.of("ogr2ogr", "-oo", "AUTODETECT_TYPE=YES"), List.of(workbook, small));
             String kafka = broker.endpoint("kafka");
             for (int round = 0; round < rounds; round++) {
                 record("ogr2ogr", convert(directory, large));
@@ -73,7 +70,7 @@ public final class ImportBenchmark extends Benchmark {
                 record("workbook", importFile(directory, workbook, newWorld(directory, kafka, "workbook" + round)));
             }
             runs.forEach((name, all) -> result.figure(cpu(name))
-                    .figure(Measurement.each(name + ": peak memory", "MB", all, Run::peakMegabytes)));
+                    .figure(Measurement.each(name + ": peak memory", "MB", all, TimedRun::peakMegabytes)));
             result.figure(Measurement.ratio("CPU time, import ÷ ogr2ogr", cpu("import"), cpu("ogr2ogr")))
                     .figure(Measurement.ratio("CPU time, import again ÷ ogr2ogr", cpu("import again"), cpu("ogr2ogr")))
                     .figure(Measurement.ratio("CPU time, workbook ÷ small CSV", cpu("workbook"), cpu("small CSV")))
@@ -106,10 +103,10 @@ public final class ImportBenchmark extends Benchmark {
         return file.toString();
     }
 
-    private static Run convert(Path directory, String csv) throws IOException, MeasurementException {
+    private static TimedRun convert(Path directory, String csv) throws IOException, MeasurementException {
         Path target = directory.resolve("large.gpkg");
         Files.deleteIfExists(target);
-        return run(
+        return TimedRun.of(
                 directory,
                 List.of("ogr2ogr", "-oo", "X_POSSIBLE_NAMES=lon", "-oo", "Y_POSSIBLE_NAMES=lat"),
                 List.of("-a_srs", "EPSG:4326", target.toString(), csv));
@@ -120,49 +117,29 @@ public final class ImportBenchmark extends Benchmark {
             throws IOException, MeasurementException {
         List<String> options =
                 List.of("--kafka=" + kafka, "--set=world.kind=memory", "--set=topics.prefix=" + name + ".");
-        run(directory, List.of(Processes.launcher().toString(), "topics", "init"), options);
+        TimedRun.of(directory, List.of(Processes.launcher().toString(), "topics", "init"), options);
         return options;
     }
 
-    private static Run importFile(Path directory, String file, List<String> world)
+    private static TimedRun importFile(Path directory, String file, List<String> world)
             throws IOException, MeasurementException {
-        return run(directory, List.of(Processes.launcher().toString(), "world", "import", file, "--json"), world);
+        return TimedRun.of(
+                directory, List.of(Processes.launcher().toString(), "world", "import", file, "--json"), world);
     }
 
-    private static Run run(Path directory, List<String> command) throws IOException, MeasurementException {
-        return run(directory, command, List.of());
-    }
-
-    private static Run run(Path directory, List<String> command, List<String> more)
-            throws IOException, MeasurementException {
-        Path usage = directory.resolve("usage");
-        var finished = io.hereabouts.testkit.process.Command.run(
-                Stream.of(List.of("time", "--format=%U %S %M", "--output=" + usage), command, more)
-                        .flatMap(List::stream)
-                        .toList());
-        if (finished.exitCode() != 0) {
-            throw new MeasurementException("'time " + String.join(" ", command) + "' has failed: " + finished.output());
-        }
-        String[] values = Files.readString(usage).strip().split(" ", 3);
-        return new Run(
-                Double.parseDouble(values[0]) + Double.parseDouble(values[1]),
-                Double.parseDouble(values[2]) * 1024 / 1e6,
-                finished.output());
-    }
-
-    private void record(String name, Run run) {
+    private void record(String name, TimedRun run) {
         runs.computeIfAbsent(name, _ -> new ArrayList<>()).add(run);
         progress.line(String.format(Locale.ROOT, "  %s: %.1f s, %.0f MB", name, run.cpuSeconds(), run.peakMegabytes()));
     }
 
     private Measurement cpu(String name) {
-        return Measurement.each(name + ": CPU time", "s", runs.getOrDefault(name, List.of()), Run::cpuSeconds);
+        return Measurement.each(name + ": CPU time", "s", runs.getOrDefault(name, List.of()), TimedRun::cpuSeconds);
     }
 
     /** Adds up a count in the JSON summaries of the imports, each of which follows the command's guesses. */
     private long sum(String name, String count) throws IOException {
         long sum = 0;
-        for (Run run : runs.getOrDefault(name, List.of())) {
+        for (TimedRun run : runs.getOrDefault(name, List.of())) {
             String json = run.output().substring(run.output().indexOf('{'));
             sum += JsonMappers.PLAIN.readTree(json).path(count).asLong();
         }

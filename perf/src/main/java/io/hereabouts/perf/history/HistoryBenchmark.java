@@ -1,0 +1,190 @@
+package io.hereabouts.perf.history;
+
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.Recorder;
+import io.hereabouts.history.RecorderConfig;
+import io.hereabouts.perf.harness.Benchmark;
+import io.hereabouts.perf.harness.Measurement;
+import io.hereabouts.perf.harness.MeasurementException;
+import io.hereabouts.perf.harness.Processes;
+import io.hereabouts.perf.harness.Range;
+import io.hereabouts.perf.harness.Result;
+import io.hereabouts.perf.harness.TempDirectory;
+import io.hereabouts.perf.harness.TimedRun;
+import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.settings.InvalidSettingsException;
+import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.testkit.process.ChildProcess;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command {@code perf history}, which measures the CPU time and the disk space of the history in SQLite. */
+@Command(
+        name = "history",
+        description = {
+            "Measures the CPU time and the disk space of the history.",
+            "A recorder with the default settings copies the fixes of a fleet from Kafka to SQLite: live fixes, fixes"
+                    + " that parked vans repeat, and a replayed CSV file. The baseline is sqlite3, which imports the"
+                    + " same rows into a table with an index.",
+            "Needs sqlite3 and GNU time."
+        },
+        footer = "hereabouts perf history --rows 100000")
+public final class HistoryBenchmark extends Benchmark {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    @Option(names = "--rows", description = "fixes of the fleet")
+    @Range(min = 1, max = 10_000_000)
+    private int rows = 1_000_000;
+
+    @Option(names = "--vans", description = "vehicles of the fleet")
+    @Range(min = 1, max = 1_000_000)
+    private int vans = 1_000;
+
+    @Option(names = "--rounds", description = "measurements of each step")
+    @Range(min = 1, max = 100)
+    private int rounds = 3;
+
+    /** The CPU time of each step for one row in microseconds, in each round. */
+    private final Map<String, List<Double>> cpu = new LinkedHashMap<>();
+
+    @Override
+    protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
+        try (TempDirectory temporary = TempDirectory.create();
+                ChildProcess broker = Processes.kafka(temporary.path().resolve("kafka"))) {
+            Path directory = temporary.path();
+            String kafka = broker.endpoint("kafka");
+            FleetFixes fleet = new FleetFixes(rows, vans, seed, System.currentTimeMillis());
+            RecorderConfig live = newTopics(kafka, "live");
+            fleet.publish(live.kafka(), live.topics(), /* isParked= */ false);
+            RecorderConfig parked = newTopics(kafka, "parked");
+            fleet.publish(parked.kafka(), parked.topics(), /* isParked= */ true);
+            Path messages = fleet.writeMessages(directory.resolve("messages.csv"));
+            Path log = fleet.writeLog(directory.resolve("log.csv"));
+            Path history = directory.resolve("history");
+            Path baseline = directory.resolve("baseline.db");
+            var _ = record(live, history);
+            for (int round = 0; round < rounds; round++) {
+                add("sqlite3", importWithSqlite(messages, baseline));
+                add("live", record(live, history));
+                add("parked", record(parked, directory.resolve("other")));
+                RecorderConfig replayed = newTopics(kafka, "replayed" + round);
+                add("replay command", replay(log, kafka, replayed));
+                add("replayed", record(replayed, directory.resolve("other")));
+            }
+            cpu.keySet().forEach(step -> result.figure(cpuOf(step)));
+            for (String step : List.of("live", "parked", "replayed")) {
+                result.figure(Measurement.ratio("CPU time, " + step + " ÷ sqlite3", cpuOf(step), cpuOf("sqlite3")));
+            }
+            result.figure(bytesOfARow("live", history.resolve("history.db")))
+                    .figure(bytesOfARow("sqlite3", baseline))
+                    .invariant("live: rows stored", rows, countRows(history.resolve("history.db")))
+                    .invariant("replayed: rows stored", rows, countRows(directory.resolve("other/history.db")));
+        } catch (IOException | InvalidSettingsException | ExecutionException | TimeoutException e) {
+            throw new MeasurementException("cannot measure the history", e);
+        }
+    }
+
+    /** Creates Kafka topics with a prefix of their own, and returns the default settings of their recorder. */
+    private static RecorderConfig newTopics(String kafka, String name)
+            throws InvalidSettingsException, ExecutionException, InterruptedException {
+        StackSettings settings = Settings.load(
+                Optional.empty(), Map.of("kafka.bootstrap-servers", kafka, "topics.prefix", name + "."), Map.of());
+        RecorderConfig config = RecorderConfig.of(settings, Settings.kafka(settings), Settings.topics(settings));
+        try (TopicAdmin admin = new TopicAdmin(config.kafka(), config.topics())) {
+            admin.create(config.topics().fixed());
+        }
+        return config;
+    }
+
+    /** Records all rows into a new history, and returns the CPU time of this process in seconds. */
+    private double record(RecorderConfig config, Path history)
+            throws IOException, InterruptedException, TimeoutException {
+        TempDirectory.delete(Files.createDirectories(history));
+        MeterRegistry metrics = new SimpleMeterRegistry();
+        Counter recorded = metrics.counter("hereabouts.history.rows", "table", "messages");
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        double before = cpuSeconds();
+        try (HistoryDatabase database = HistoryDatabase.embedded(history);
+                Recorder _ = Recorder.launch(config, database, metrics)) {
+            while (recorded.count() < rows) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new TimeoutException("only " + (long) recorded.count() + " rows were recorded");
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+        }
+        return cpuSeconds() - before;
+    }
+
+    private static double cpuSeconds() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
+    }
+
+    private static double replay(Path log, String kafka, RecorderConfig target)
+            throws IOException, MeasurementException {
+        Path mapping = Files.writeString(log.resolveSibling("mapping.yaml"), FleetFixes.MAPPING);
+        return TimedRun.of(
+                        log.resolveSibling("."),
+                        List.of(Processes.launcher().toString(), "replay", log.toString(), "--mapping=" + mapping),
+                        List.of(
+                                "--kafka=" + kafka,
+                                "--set=topics.prefix=" + target.topics().prefix()))
+                .cpuSeconds();
+    }
+
+    private static double importWithSqlite(Path messages, Path database) throws IOException, MeasurementException {
+        Files.deleteIfExists(database);
+        return sqlite(
+                        database,
+                        "CREATE TABLE messages (entity text, time integer, lon real, lat real, topic text, payload text)",
+                        "CREATE INDEX by_entity ON messages (entity, time)",
+                        ".import --csv '" + messages + "' messages")
+                .cpuSeconds();
+    }
+
+    private static TimedRun sqlite(Path database, String... commands) throws IOException, MeasurementException {
+        return TimedRun.of(database.resolveSibling("."), List.of("sqlite3", database.toString()), List.of(commands));
+    }
+
+    private static long countRows(Path history) throws IOException, MeasurementException {
+        long count = 0;
+        for (String id :
+                sqlite(history, "SELECT id FROM segments").output().lines().toList()) {
+            count += Long.parseLong(sqlite(history, "SELECT count(*) FROM messages_" + id)
+                    .output()
+                    .strip());
+        }
+        return count;
+    }
+
+    private Measurement bytesOfARow(String step, Path database) throws IOException {
+        return Measurement.single(step + ": disk space of a row", "bytes", (double) Files.size(database) / rows);
+    }
+
+    private void add(String step, double seconds) {
+        cpu.computeIfAbsent(step, _ -> new ArrayList<>()).add(seconds * 1e6 / rows);
+        progress.line(String.format(Locale.ROOT, "  %s: %.1f s", step, seconds));
+    }
+
+    private Measurement cpuOf(String step) {
+        return new Measurement(step + ": CPU time for a row", "µs", cpu.getOrDefault(step, List.of()));
+    }
+}
