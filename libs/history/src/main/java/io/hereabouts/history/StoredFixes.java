@@ -51,7 +51,8 @@ final class StoredFixes {
 
     private static Message withoutPositions(Message mixed) {
         MessageSegment.Key key = mixed.segment();
-        return mixed.withSegment(MessageSegment.Key.of(key.rules().subList(0, key.rules().size() - 1), mixed.arrived(), key.kind()));
+        return mixed.withSegment(
+                MessageSegment.Key.of(key.rules().subList(0, key.rules().size() - 1), mixed.arrived(), key.kind()));
     }
 
     /**

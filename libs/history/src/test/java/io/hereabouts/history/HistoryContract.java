@@ -2145,13 +2145,13 @@ abstract class HistoryContract {
         log.recordWith(POSITIONS);
         // The rule must be large, because positions give way first while they take a tenth of the limit.
         String large = "\"" + "x".repeat(1_000) + "\"";
-        IntStream.range(0, 1_000).forEach(i -> log.add(day(2), "van/8", fix("fleet/8", day(2), 1, large)));
+        IntStream.range(0, 3_000).forEach(i -> log.add(day(2), "van/8", fix("fleet/8", day(2), 1, large)));
         log.recordWith(POSITIONS, FLEET);
 
         trimOneSegment();
 
         assertThat(payloads(VAN)).isEmpty();
-        assertThat(countMessages()).isEqualTo(1_001);
+        assertThat(countMessages()).isEqualTo(3_001);
         TimeRange range = new TimeRange(day(0), day(1));
         assertThat(queries.positionCoverage(null, List.of("bikes/1"), range, day(2))
                         .notRecorded())
