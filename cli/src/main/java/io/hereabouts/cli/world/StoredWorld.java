@@ -7,12 +7,14 @@ import io.hereabouts.cli.launcher.WorldIdentity;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.EncodedEntity;
 import io.hereabouts.world.StoredEntities;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.feed.EntitiesScan;
 import io.hereabouts.world.postgis.PostgisWorld;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +34,30 @@ final class StoredWorld implements StoredEntities {
 
     @Override
     public void scan(Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        read(world -> world.scan(each));
+    }
+
+    @Override
+    public void scan(Predicate<EncodedEntity> take, Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        read(world -> world.scan(take, each));
+    }
+
+    private interface Scan {
+        void run(StoredEntities world) throws WorldUnavailableException;
+    }
+
+    private void read(Scan scan) throws WorldUnavailableException {
         if (problem != null) {
             return;
         }
         try {
             if (wiring.settings().world().kind() == StackSettings.Kind.POSTGIS) {
                 try (PostgisWorld world = PostgisWorld.open(wiring.postgis(), wiring.resolution())) {
-                    world.scan(each);
+                    scan.run(world::scan);
                 }
             } else {
                 checkKafka();
-                new EntitiesScan(wiring.kafka(), wiring.topics()).scan(each);
+                scan.run(new EntitiesScan(wiring.kafka(), wiring.topics()));
             }
         } catch (WorldUnavailableException e) {
             if (!isOptional) {

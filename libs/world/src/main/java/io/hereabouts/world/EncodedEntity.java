@@ -43,6 +43,13 @@ public final class EncodedEntity {
                 JsonProperties.write(entity.properties()).getBytes(UTF_8));
     }
 
+    /** Returns the entity of a Kafka record that has a geometry. Nothing is validated. */
+    public static EncodedEntity of(EntityId id, Entity record, byte[] properties) {
+        byte[] wkb = new byte[record.getGeometry().remaining()];
+        record.getGeometry().duplicate().get(wkb);
+        return new EncodedEntity(id, record.getCategories(), wkb, record.getPoint(), properties);
+    }
+
     public EntityId id() {
         return id;
     }

@@ -44,4 +44,10 @@ public final class PropertiesHeader {
             throw new UndecodableException("header " + NAME + ": " + e.getMessage());
         }
     }
+
+    /** Returns the properties as the JSON that {@link #add} has received, without parsing it. */
+    public static byte[] json(Headers headers) {
+        Header header = headers.lastHeader(NAME);
+        return header == null || header.value() == null ? "{}".getBytes(StandardCharsets.UTF_8) : header.value();
+    }
 }

@@ -2,18 +2,25 @@ package io.hereabouts.world.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.kafka.ChangeSetHeader;
+import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.record.UnknownSchemaException;
+import io.hereabouts.world.EncodedEntity;
 import io.hereabouts.world.StoredEntities;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.IdHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -36,6 +43,32 @@ public record EntitiesScan(KafkaConnection kafka, TopicCatalogue topics) impleme
      */
     @Override
     public void scan(Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        scanRecords(record -> decode(record, each));
+    }
+
+    @Override
+    public void scan(Predicate<EncodedEntity> take, Consumer<PhysicalEntity> each) throws WorldUnavailableException {
+        scanRecords(record -> {
+            if (encoded(record).filter(take).isEmpty()) {
+                decode(record, each);
+            }
+        });
+    }
+
+    /** Returns empty for a record that is no entity, which {@link #decode} then reports. */
+    private static Optional<EncodedEntity> encoded(ConsumerRecord<byte[], byte[]> record) {
+        try {
+            Entity value = Framing.decode(record.value(), Entity.class);
+            EntityId id = EntityId.of(new String(record.key(), UTF_8));
+            return value.getGeometry() == null
+                    ? Optional.empty()
+                    : Optional.of(EncodedEntity.of(id, value, PropertiesHeader.json(record.headers())));
+        } catch (UndecodableException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void scanRecords(Consumer<ConsumerRecord<byte[], byte[]>> each) throws WorldUnavailableException {
         try (TopicReader reader = TopicReader.withoutWaiting(kafka, "hereabouts-entities-scan")) {
             List<TopicPartition> partitions = reader.partitionsOf(topics.entities());
             IdHashSet lastById = new IdHashSet();
@@ -47,7 +80,7 @@ public record EntitiesScan(KafkaConnection kafka, TopicCatalogue topics) impleme
             reader.seekToBeginning(partitions);
             reader.readToEnd(record -> {
                 if (record.value() != null && lastById.get(new String(record.key(), UTF_8)) == number(record)) {
-                    decode(record, each);
+                    each.accept(record);
                 }
             });
         } catch (KafkaException e) {

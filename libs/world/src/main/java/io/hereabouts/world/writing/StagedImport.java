@@ -23,6 +23,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -107,16 +108,25 @@ public final class StagedImport implements AutoCloseable {
         BitSet spelledOtherwise = new BitSet();
         ToIntFunction<PhysicalEntity> respelled =
                 stored -> numberById.get(IdRule.respelled(stored.id().value(), idPrefixes));
-        world.scan(stored -> {
+        Predicate<EncodedEntity> takeIfUnchanged = stored -> {
+            int number = numberById.get(stored.id().value());
+            if (number == 0 || !Arrays.equals(read(number, /* readsAhead= */ false), stored.toBytes())) {
+                return false;
+            }
+            compared.set(number);
+            notToWrite.set(number);
+            counter.addUnchanged();
+            return true;
+        };
+        world.scan(takeIfUnchanged, stored -> {
             int number = numberById.get(stored.id().value());
             if (number != 0) {
-                compared.set(number);
-                byte[] imported = read(number, /* readsAhead= */ false);
-                if (Arrays.equals(imported, EncodedEntity.of(stored).toBytes())) {
-                    counter.addUnchanged();
-                    notToWrite.set(number);
-                } else {
-                    counter.add(stored, EncodedEntity.fromBytes(imported).decode());
+                if (!takeIfUnchanged.test(EncodedEntity.of(stored))) {
+                    compared.set(number);
+                    counter.add(
+                            stored,
+                            EncodedEntity.fromBytes(read(number, /* readsAhead= */ false))
+                                    .decode());
                 }
             } else if (respelled.applyAsInt(stored) != 0) {
                 spelledOtherwise.set(respelled.applyAsInt(stored));
