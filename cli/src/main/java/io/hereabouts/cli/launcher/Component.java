@@ -201,15 +201,20 @@ public final class Component implements AutoCloseable {
     }
 
     private void startOnKafka(Kind kind, Wiring wiring) throws Exception {
-        Services services = services(awaitKafka(wiring));
+        Wiring existing = awaitKafka(wiring);
+        Services services = services(existing);
+        Optional<PostgisMove> move = kind == Kind.CONSOLE
+                ? Optional.of(new PostgisMove(existing, /* ownsKafka= */ false, waits))
+                : Optional.empty();
         MeterRegistry metrics = endpoint.metrics();
         switch (kind) {
             case ROUTER -> services.router(metrics).awaitRunning(startTimeout());
-            case RESOLVER -> Services.awaitReady(services.resolver(world(services), metrics), startTimeout());
-            case TRACKER -> Services.awaitRunning(services.tracker(world(services), metrics), Duration.ZERO, waits);
+            case RESOLVER -> Services.awaitReady(services.resolver(world(services, move), metrics), startTimeout());
+            case TRACKER ->
+                Services.awaitRunning(services.tracker(world(services, move), metrics), Duration.ZERO, waits);
             case CONSOLE ->
-                consoleUrl = Optional.of(
-                        services.console(world(services), Map.of(), metrics).url());
+                consoleUrl = Optional.of(services.console(world(services, move), Map.of(), metrics)
+                        .url());
             case EDGE -> {
                 Edge edge = services.edge(metrics);
                 edge.serve(endpoint);
@@ -267,12 +272,13 @@ public final class Component implements AutoCloseable {
     /**
      * Opens the world model. Retries until the start timeout, because the database may start later than this process.
      */
-    private WorldSource world(Services services) throws WorldUnavailableException, InterruptedException {
+    private WorldSource world(Services services, Optional<PostgisMove> move)
+            throws WorldUnavailableException, InterruptedException {
         long deadline = System.nanoTime() + startTimeout().toNanos();
         String last = "";
         while (true) {
             try {
-                return services.world(startTimeout(), endpoint.metrics());
+                return services.world(startTimeout(), endpoint.metrics(), move);
             } catch (WorldUnavailableException e) {
                 if (System.nanoTime() - deadline > 0) {
                     throw e;

@@ -99,7 +99,9 @@ public final class EmbeddedStack implements AutoCloseable {
             }
             progress.accept("loading the world model");
             this.services = new Services(wiring, health, started);
-            this.world = step("world model", () -> services.world(START_TIMEOUT, metrics));
+            PostgisMove move =
+                    new PostgisMove(wiring, settings.kafka().bootstrapServers().isEmpty(), progress);
+            this.world = step("world model", () -> services.world(START_TIMEOUT, metrics, Optional.of(move)));
             progress.accept("starting the resolver and the router");
             // The router, the tracker and the resolver join their consumer groups and load their state concurrently.
             Routers router = step("router", () -> services.router(metrics));

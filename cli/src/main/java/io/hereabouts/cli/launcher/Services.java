@@ -31,6 +31,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,10 +63,19 @@ final class Services {
         dependencies.add(kafka.dependency());
     }
 
-    WorldSource world(Duration timeout, MeterRegistry metrics) throws WorldUnavailableException, InterruptedException {
+    /**
+     * Opens the world model.
+     *
+     * @param move present in the process that runs the console, which has the history that may have to move
+     */
+    WorldSource world(Duration timeout, MeterRegistry metrics, Optional<PostgisMove> move)
+            throws WorldUnavailableException, InterruptedException {
         // A hanging transaction can keep the world model from loading. Each process with a tracker also passes here.
         started.add(new HangingTransactions(wiring.kafka(), wiring.topics()));
         WorldSource world = started.add(WorldSource.open(wiring.settings(), wiring, metrics, timeout));
+        if (move.isPresent() && world.world() instanceof PostgisWorld database) {
+            move.get().runTo(database);
+        }
         WorldIdentity.of(world.world()).register(wiring);
         health.watch(WorldSource.NAME, world);
         dependencies.addAll(world.dependencies());

@@ -34,6 +34,9 @@ public record WorldIdentity(String value) {
     private static final String STAMP =
             " (stored in a format that needs Hereabouts 5.0.0 or newer: start that release, and do not set world.switch)";
 
+    /** Follows the stamp of {@link #MEMORY}, and precedes the target, once a {@link PostgisMove} has begun. */
+    private static final String MOVING = ", moving to ";
+
     public static WorldIdentity of(WorldModel world) throws WorldUnavailableException {
         return world instanceof PostgisWorld postgis
                 ? new WorldIdentity("PostGIS (" + postgis.identity() + ")")
@@ -45,28 +48,64 @@ public record WorldIdentity(String value) {
      *
      * @return false if this identity is not stored with its stamp yet, or if {@code world.switch} permits the
      *     difference
-     * @throws IllegalStateException if the system uses another world model
+     * @throws IllegalStateException if the system uses another world model. Only a {@link PostgisMove} leaves the one
+     *     in memory.
      */
     public boolean check(Wiring wiring) {
         Optional<String> text = read(wiring);
-        Optional<String> stored = text.map(stamped -> stamped.replace(STAMP, ""));
-        if (stored.isEmpty()
-                || stored.get().equals(value)
-                || wiring.settings().world().switching()) {
-            return text.equals(Optional.of(value + STAMP));
+        Optional<WorldIdentity> stored = text.map(WorldIdentity::parse);
+        if (stored.equals(Optional.of(MEMORY)) && !equals(MEMORY)) {
+            throw needsMove();
         }
-        throw new IllegalStateException(
-                "this system uses the world model in " + stored.get() + ", but the settings select one in " + value
-                        + "; correct world.kind and world.postgis.url, or set world.switch=true once to change it");
+        if (stored.isEmpty()
+                || stored.get().equals(this)
+                || wiring.settings().world().switching()) {
+            return text.filter(found -> found.startsWith(value + STAMP)).isPresent();
+        }
+        throw new IllegalStateException("this system uses the world model in "
+                + stored.get().value + ", but the settings select one in " + value
+                + "; correct world.kind and world.postgis.url, or set world.switch=true once to change it");
+    }
+
+    static IllegalStateException needsMove() {
+        return new IllegalStateException("this system uses the world model in memory, but the settings select PostGIS;"
+                + " correct world.kind, or move the world model and the history there: stop all processes, and start"
+                + " 'up' or the console first, once with world.switch=true");
+    }
+
+    /** Returns the identity of the system, or empty if no process has stored one. */
+    static Optional<WorldIdentity> stored(Wiring wiring) {
+        return read(wiring).map(WorldIdentity::parse);
+    }
+
+    private static WorldIdentity parse(String text) {
+        return new WorldIdentity(text.contains(STAMP) ? text.substring(0, text.indexOf(STAMP)) : text);
     }
 
     /** Calls {@link #check}, and makes this the system's world model if it is not yet. */
     void register(Wiring wiring) {
-        if (check(wiring)) {
-            return;
+        if (!check(wiring)) {
+            store(wiring);
         }
+    }
+
+    /** Makes this the system's world model, without a check. */
+    void store(Wiring wiring) {
+        write(wiring, value + STAMP);
+    }
+
+    /** Notes that whatever this database contains from now on is only a copy, until {@link #store} is called. */
+    void storeAsTargetOfMove(Wiring wiring) {
+        write(wiring, MEMORY.value + STAMP + MOVING + value);
+    }
+
+    boolean isTargetOfMove(Wiring wiring) {
+        return read(wiring).filter(text -> text.endsWith(MOVING + value)).isPresent();
+    }
+
+    private static void write(Wiring wiring, String text) {
         try (var producer = new KafkaProducer<byte[], byte[]>(wiring.kafka().producer("hereabouts-world-identity"))) {
-            producer.send(new ProducerRecord<>(wiring.topics().rules(), KEY, (value + STAMP).getBytes(UTF_8)))
+            producer.send(new ProducerRecord<>(wiring.topics().rules(), KEY, text.getBytes(UTF_8)))
                     .get();
         } catch (ExecutionException e) {
             throw new KafkaException(

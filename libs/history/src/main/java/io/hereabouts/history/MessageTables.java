@@ -122,7 +122,7 @@ final class MessageTables {
         return id;
     }
 
-    private static void create(Sql sql, String table, Kind kind) throws SQLException {
+    static void create(Sql sql, String table, Kind kind) throws SQLException {
         if (kind == Kind.FEED_DUPLICATES) {
             sql.dialect().createSegmentOfDuplicates(sql, table);
             sql.update("CREATE INDEX %1$s_by_reading ON %1$s (entity, time, hash, arrived)".formatted(table));

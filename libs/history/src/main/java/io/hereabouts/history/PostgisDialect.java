@@ -199,22 +199,47 @@ final class PostgisDialect implements Dialect {
     }
 
     private static void copy(Sql sql, String table, Collection<Message> messages) throws SQLException {
+        copy(sql, table, Message.COLUMNS, out -> {
+            for (Message message : messages) {
+                out.accept(message.values());
+            }
+        });
+    }
+
+    /** A step of {@link #copy(Sql, String, List, CopyStep)} that takes a row, or the destination of all rows. */
+    interface CopyStep<T> {
+        void accept(T value) throws SQLException;
+    }
+
+    /** Streams rows into a table. Each value must have the Java type that matches the type of its column. */
+    static void copy(Sql sql, String table, List<String> columns, CopyStep<CopyStep<List<@Nullable Object>>> rows)
+            throws SQLException {
         CopyIn copy = sql.connection()
                 .unwrap(PGConnection.class)
                 .getCopyAPI()
-                .copyIn("COPY " + table + " (" + String.join(", ", Message.COLUMNS) + ") FROM STDIN (FORMAT binary)");
+                .copyIn("COPY " + table + " (" + String.join(", ", columns) + ") FROM STDIN (FORMAT binary)");
         try (DataOutputStream out = new DataOutputStream(new PGCopyOutputStream(copy, COPY_BUFFER_BYTES))) {
             out.write(COPY_HEADER);
-            for (Message message : messages) {
-                out.writeShort(Message.COLUMNS.size());
-                for (Object value : message.values()) {
-                    write(out, value);
-                }
-            }
+            rows.accept(row -> writeRow(out, row));
             out.writeShort(-1);
         } catch (IOException e) {
-            throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e);
+            throw causeOf(e);
         }
+    }
+
+    private static void writeRow(DataOutputStream out, List<@Nullable Object> row) throws SQLException {
+        try {
+            out.writeShort(row.size());
+            for (Object value : row) {
+                write(out, value);
+            }
+        } catch (IOException e) {
+            throw causeOf(e);
+        }
+    }
+
+    private static SQLException causeOf(IOException failure) {
+        return failure.getCause() instanceof SQLException cause ? cause : new SQLException(failure);
     }
 
     /** Writes one field in COPY's binary format: its length in bytes, and then its value. */

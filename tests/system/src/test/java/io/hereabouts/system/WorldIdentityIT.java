@@ -11,6 +11,7 @@ import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,13 +62,52 @@ class WorldIdentityIT {
         assertRefused(run("world generate", postgis), "uses the world model in memory");
     }
 
+    @Test
+    void shouldLetOnlyTheConsoleMoveToPostgisAndNeverMixTwoWorldModels() throws Exception {
+        assertThat(run("world generate").code()).isZero();
+        String categories = run("world list").out();
+        TestPostgis.Database used = TestPostgis.shared().newDatabase();
+        String[] postgis = newDatabase();
+        run("world list", settingsOf(used));
+        used.sql("INSERT INTO hereabouts.entity (id, geom, categories) VALUES ('a', 'SRID=4326;POINT(1 2)', '{b}')");
+
+        assertRefused(run("world generate", switching(postgis)), "start 'up' or the console first");
+        assertThatThrownBy(() -> start(Component.Kind.RESOLVER, switching(postgis)))
+                .hasMessageContaining("start 'up' or the console first");
+        assertThatThrownBy(() -> start(Component.Kind.CONSOLE, postgis)).hasMessageContaining("stop all processes");
+        assertThatThrownBy(() -> start(Component.Kind.CONSOLE, settingsOf(used)))
+                .hasMessageContaining("already has entities or a history");
+        assertThat(used.sql("SELECT id FROM hereabouts.entity")).isEqualTo("a");
+
+        start(Component.Kind.CONSOLE, switching(postgis));
+
+        assertThat(run("world list", postgis).out().lines().filter(line -> !line.contains("version")))
+                .isEqualTo(categories
+                        .lines()
+                        .filter(line -> !line.contains("version"))
+                        .toList());
+        assertRefused(run("world list"), "uses the world model in PostGIS");
+    }
+
+    private void start(Component.Kind kind, String... settings) throws Exception {
+        Component.start(kind, cluster.settings(settings), waitsFor -> {}).close();
+    }
+
+    private static String[] switching(String[] settings) {
+        return Stream.concat(Stream.of(settings), Stream.of("world.switch=true"))
+                .toArray(String[]::new);
+    }
+
     private static void assertRefused(CommandResult result, String reason) {
         assertThat(result.code()).as(result.out()).isEqualTo(1);
         assertThat(result.err()).contains(reason, "world.kind", "world.switch=true");
     }
 
     private static String[] newDatabase() {
-        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        return settingsOf(TestPostgis.shared().newDatabase());
+    }
+
+    private static String[] settingsOf(TestPostgis.Database database) {
         return new String[] {
             "world.kind=postgis",
             "world.postgis.url=" + database.url(),

@@ -88,6 +88,13 @@ public record EntitiesScan(KafkaConnection kafka, TopicCatalogue topics) impleme
         }
     }
 
+    /** Returns a number that no world version in the Kafka topic exceeds. */
+    public long maxVersion() {
+        try (TopicReader reader = TopicReader.withoutWaiting(kafka, "hereabouts-entities-scan")) {
+            return EntitiesFeed.version(reader.assign(topics.entities()).endOffsets());
+        }
+    }
+
     /** Returns a positive number that tells a record from the other records of its id, which share its partition. */
     private static int number(ConsumerRecord<byte[], byte[]> record) {
         return (int) (record.offset() % Integer.MAX_VALUE) + 1;

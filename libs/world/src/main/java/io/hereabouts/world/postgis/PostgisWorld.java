@@ -292,6 +292,25 @@ public final class PostgisWorld implements WorldModel {
         return categories;
     }
 
+    public boolean isEmpty() throws WorldUnavailableException {
+        return read(connection -> {
+            try (Statement statement = connection.createStatement();
+                    ResultSet row = statement.executeQuery("SELECT FROM hereabouts.entity LIMIT 1")) {
+                return !row.next();
+            }
+        });
+    }
+
+    /** Deletes all entities, and makes the world version higher than {@code version}. */
+    public void clear(long version) throws WorldUnavailableException {
+        translateErrors(() -> transactions.write(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                return statement.execute("TRUNCATE hereabouts.entity;"
+                        + " UPDATE hereabouts.world SET version = greatest(version, " + (version + 1) + ")");
+            }
+        }));
+    }
+
     /**
      * Creates spatial indexes for top-level categories that have become large. Call this method after an import. It
      * blocks other writers, but not readers.

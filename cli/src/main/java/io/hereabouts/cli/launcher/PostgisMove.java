@@ -1,0 +1,128 @@
+package io.hereabouts.cli.launcher;
+
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryMove;
+import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.EntitiesScan;
+import io.hereabouts.world.postgis.PostgisWorld;
+import io.hereabouts.world.writing.WorldMove;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a system to PostGIS, in the process that has its SQLite file, and before any component reads the world model.
+ *
+ * <p>The {@link WorldIdentity} in Kafka first notes the target, and changes to it only after everything is copied. Until
+ * then the sources are untouched, and no other process may use the target, so each attempt can begin by emptying it.
+ */
+final class PostgisMove {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PostgisMove.class);
+
+    private final Wiring wiring;
+    private final boolean ownsKafka;
+    private final Consumer<String> progress;
+    private final Path history;
+
+    /** @param ownsKafka whether Kafka runs in this process */
+    PostgisMove(Wiring wiring, boolean ownsKafka, Consumer<String> progress) {
+        this.wiring = wiring;
+        this.ownsKafka = ownsKafka;
+        this.progress = progress;
+        this.history = wiring.settings().data().resolve("history").toAbsolutePath();
+    }
+
+    /**
+     * Moves the world model and the history, unless the system already uses PostGIS or has neither.
+     *
+     * @throws IllegalStateException if the move would lose or mix data, or has failed
+     */
+    void runTo(PostgisWorld world) throws WorldUnavailableException {
+        Optional<WorldIdentity> stored = WorldIdentity.stored(wiring);
+        try (HistoryDatabase target = wiring.history()) {
+            if (stored.isPresent() ? stored.get().equals(WorldIdentity.MEMORY) : hasUnregisteredData(world, target)) {
+                switchTo(world, target);
+            }
+        } catch (HistoryException | IOException e) {
+            throw new IllegalStateException(
+                    "the move to PostGIS has stopped, and has lost nothing: " + e.getMessage()
+                            + "; start again to repeat it",
+                    e);
+        }
+        if (hasHistory()) {
+            LOG.warn(
+                    "The history in {} is not used, because this system records in PostGIS. Erasing does not reach it",
+                    history);
+        }
+    }
+
+    /** The first releases stored no identity. */
+    private boolean hasUnregisteredData(PostgisWorld world, HistoryDatabase target)
+            throws WorldUnavailableException, HistoryException {
+        if (!world.isEmpty()) {
+            return false;
+        }
+        AtomicBoolean hasEntities = new AtomicBoolean();
+        new EntitiesScan(wiring.kafka(), wiring.topics()).scan(_ -> hasEntities.set(true));
+        return (hasEntities.get() || hasHistory()) && !HistoryMove.isUsed(target);
+    }
+
+    private void switchTo(PostgisWorld world, HistoryDatabase target)
+            throws WorldUnavailableException, HistoryException, IOException {
+        StackSettings settings = wiring.settings();
+        WorldIdentity identity = WorldIdentity.of(world);
+        if (!identity.isTargetOfMove(wiring) && (!world.isEmpty() || HistoryMove.isUsed(target))) {
+            if (!settings.world().switching() || hasHistory()) {
+                throw new IllegalStateException("this system uses the world model in memory, and cannot move to "
+                        + wiring.postgis() + ", which already has entities or a history. Correct world.kind and"
+                        + " world.postgis.url, or choose an empty database. To give up this system's entities and"
+                        + " history for those in the database, move " + history + " away, and set world.switch=true"
+                        + " once");
+            }
+            identity.store(wiring);
+            return;
+        }
+        // Only the lock of the data directory of an embedded Kafka shows that the old processes have stopped.
+        if (!ownsKafka && !settings.world().switching()) {
+            throw WorldIdentity.needsMove();
+        }
+        identity.storeAsTargetOfMove(wiring);
+        progress.accept("moving the world model to PostGIS");
+        long entities = WorldMove.copy(wiring.kafka(), wiring.topics(), world);
+        long rows = 0;
+        if (hasHistory()) {
+            try (HistoryDatabase source = HistoryDatabase.embedded(history)) {
+                rows = HistoryMove.copy(
+                        source,
+                        target,
+                        settings.history().maxBytes(),
+                        line -> progress.accept("moving the history to PostGIS: " + line));
+            }
+        }
+        identity.store(wiring);
+        progress.accept("moved " + entities + " entities and " + rows + " rows of history to " + wiring.postgis());
+        if (hasHistory()) {
+            progress.accept("delete the old history in " + setHistoryAside() + " once you have a backup of PostGIS");
+        }
+    }
+
+    private boolean hasHistory() {
+        return Files.exists(history.resolve("history.db"));
+    }
+
+    private Path setHistoryAside() throws IOException {
+        Path aside = history.resolveSibling("history.moved");
+        for (int i = 2; Files.exists(aside); i++) {
+            aside = history.resolveSibling("history.moved-" + i);
+        }
+        return Files.move(history, aside);
+    }
+}
