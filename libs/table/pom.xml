@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>org.apache.tika</groupId>
-      <artifactId>tika-encoding-detector-icu4j</artifactId>
+      <artifactId>tika-encoding-detector-mojibuster</artifactId>
     </dependency>
     <dependency>
       <groupId>org.dhatim</groupId>

@@ -188,10 +188,10 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the reader of the installation's ids. With {@code --mqtt}, the command never connects to Kafka. */
-    private Supplier<Set<String>> knownIds() throws InputException, InvalidSettingsException {
+    /** Returns the reader of the installation's ids, or null with {@code --mqtt}, which never connects to Kafka. */
+    private @Nullable Supplier<Set<String>> knownIds() throws InputException, InvalidSettingsException {
         if (mqtt != null) {
-            return Set::of;
+            return null;
         }
         StackSettings settings = options.load();
         KafkaConnection kafka = Settings.kafka(settings);

@@ -49,7 +49,7 @@ final class CsvOptions {
     @Option(names = "--decimal-point", description = "numbers in the table are written like 1,234.5")
     private boolean decimalPoint;
 
-    @Option(names = "--multiline", hidden = true)
+    @Option(names = "--multiline", description = "keep the lines of a quoted cell together even if they look like rows")
     private boolean multiline;
 
     @Option(

@@ -53,7 +53,8 @@ final class ImportReport {
                     + Plural.of(summary.repairable(), "refused feature", "refused features"));
         }
         if (summary.skipped() > 0) {
-            lines.add(features(summary.skipped()) + " left out, for example for lack of a category");
+            lines.add(features(summary.skipped())
+                    + " left out, for example for lack of a category, or as units, notes or totals of a table");
         }
         return lines;
     }

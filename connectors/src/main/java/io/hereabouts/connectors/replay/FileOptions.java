@@ -68,7 +68,8 @@ public record FileOptions(
                 quote,
                 file.texts("header"),
                 file.has("decimal") ? mark : null,
-                file.textOrNumber("sheet").orElse(null));
+                file.textOrNumber("sheet").orElse(null),
+                false);
     }
 
     private static Optional<Character> character(StrictObject file, String key) {

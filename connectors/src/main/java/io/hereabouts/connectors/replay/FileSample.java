@@ -33,6 +33,9 @@ record FileSample(Path file, @Nullable Table table, TableSample rows) {
     private static final Pattern FEATURE_COLLECTION = Pattern.compile("\\s*+\\{[^{]{0,500}\"FeatureCollection\"");
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
 
+    /** An object, which may follow comments or the start of a Markdown block. These become bad lines. */
+    private static final Pattern JSON_LINE = Pattern.compile("(?:\\s*+(?:#|//|```).*+)*+\\s*+\\{");
+
     private interface Cells {
         /** Returns the next row by column, which is empty for a bad row. Returns null at the end of the file. */
         @Nullable
@@ -51,7 +54,7 @@ record FileSample(Path file, @Nullable Table table, TableSample rows) {
                             "is GeoJSON; load its places with 'hereabouts world import', or write one feature on"
                                     + " each line with: jq -c '.features[]'");
                 }
-                if (head.stripLeading().startsWith("{")) {
+                if (JSON_LINE.matcher(head).lookingAt()) {
                     return new FileSample(file, null, jsonSample(head));
                 }
                 if (JSON_ARRAY.matcher(head).lookingAt()) {

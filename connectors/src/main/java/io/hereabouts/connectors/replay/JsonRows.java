@@ -38,8 +38,8 @@ final class JsonRows implements Rows {
     public boolean advance() throws IOException {
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             linesRead++;
-            if (line.length > 0) {
-                decode(line);
+            decode(line);
+            if (!text.isBlank() || lines.tooLong()) {
                 return true;
             }
         }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Guesses the entity, the time and the location of a {@link MappingGuess}, one after the other. Not thread-safe. */
 final class MappingDraft {
@@ -193,9 +194,9 @@ final class MappingDraft {
     /**
      * Adds {@code entity} and {@code to}.
      *
-     * @param known gives the ids that the world model and the state have
+     * @param known gives the ids that the world model and the state have; null if they cannot be read
      */
-    void putEntity(TimeGuess time, ZoneId localZone, boolean isLocated, Supplier<Set<String>> known) {
+    void putEntity(TimeGuess time, ZoneId localZone, boolean isLocated, @Nullable Supplier<Set<String>> known) {
         String noun = Names.nounOfFile(FileColumns.bareName(sample.file()));
         if (chosen.entity() != null && chosen.entity().contains("{")) {
             String template = chosen.entity();
@@ -205,7 +206,7 @@ final class MappingDraft {
                     .forEach(used::add);
             return;
         }
-        KnownPrefixes prefixes = new KnownPrefixes(table, noun, isLocated, known.get());
+        KnownPrefixes prefixes = new KnownPrefixes(table, noun, isLocated, known == null ? Set.of() : known.get());
         List<String> candidates =
                 chosen.entity() == null ? IdColumns.publishers(table, prefixes) : List.of(chosen.entity());
         if (candidates.isEmpty()) {
@@ -238,7 +239,11 @@ final class MappingDraft {
                     !found.likely().isEmpty());
         }
         // Entities that publish their own location need not be in the world model.
-        if (!isLocated && found.likely().isEmpty()) {
+        if (!isLocated && known == null) {
+            questions.add("The rows have no position, so their entities must be in the world model, which --mqtt cannot"
+                    + " read. Give the ids as they were imported, with their prefix, such as "
+                    + options("--entity", List.of(literal + placeholder(column)), "") + ".");
+        } else if (known == null || (!isLocated && found.likely().isEmpty())) {
             doubts.add("Check \"entity\": it must produce the imported ids, including any prefix such as sensor/.");
         }
     }
@@ -291,13 +296,18 @@ final class MappingDraft {
         if (time.format().startsWith("epoch")) {
             return;
         }
-        // AIS, which identifies ships by their MMSI, is recorded in UTC.
-        boolean isUtc = !time.isLocal()
-                || table.named("utc gmt").anyMatch(time.columns()::contains)
-                || table.named("mmsi").anyMatch(used::contains);
         ZoneId zone = chosen.zone();
-        mapping.put("time-zone", zone != null ? zone.getId() : isUtc ? "UTC" : localZone.getId());
-        if (zone == null && !isUtc) {
+        ZoneId named = time.isLocal() ? time.zoneInHeader().orElse(null) : null;
+        if (named != null && zone != null && !named.normalized().equals(zone.normalized())) {
+            questions.add("The header '" + String.join("', '", time.columns()) + "' says that the times are in " + named
+                    + ", but --time-zone is " + zone + ". Leave out --time-zone if the header is right.");
+        }
+        // AIS, which identifies ships by their MMSI, is recorded in UTC.
+        boolean isUtc = !time.isLocal() || table.named("mmsi").anyMatch(used::contains);
+        mapping.put(
+                "time-zone",
+                zone != null ? zone.getId() : named != null ? named.getId() : isUtc ? "UTC" : localZone.getId());
+        if (zone == null && named == null && !isUtc) {
             doubts.add("The times have no offset from UTC. Check \"time-zone\", or give --time-zone: " + localZone
                     + " is only this computer's zone.");
         }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A mapping that was guessed from the first rows of a table or an NDJSON file. Immutable.
@@ -34,10 +35,12 @@ public record MappingGuess(RowMapping mapping, String json, List<String> doubts,
      * further only until a date shows whether the day or the month comes first.
      *
      * @param localZone the time zone to assume for times without an offset
-     * @param known gives the ids that the world model and the state have, which the guess prefers; called at most once
+     * @param known gives the ids that the world model and the state have, which the guess prefers; called at most once.
+     *     Null if they cannot be read, in which case the ids of rows without a position need consent.
      * @throws InvalidFileException if no column seems to contain times, or the file is GPX, which needs no mapping
      */
-    public static MappingGuess of(List<Path> files, GuessChoices chosen, ZoneId localZone, Supplier<Set<String>> known)
+    public static MappingGuess of(
+            List<Path> files, GuessChoices chosen, ZoneId localZone, @Nullable Supplier<Set<String>> known)
             throws IOException {
         Path file = files.getFirst();
         if (LineFormat.of(file) == LineFormat.GPX) {

@@ -86,6 +86,7 @@ final class RowReader implements Readings {
     private @Nullable ReplayedReading nextReading() throws IOException {
         while (pending.isEmpty()) {
             if (!advance()) {
+                rows.noteLines().forEach(line -> listener.warning(file, line, RowWarning.NO_DATA));
                 return null;
             }
             // The interrupt flag is checked here, because skipping the rows outside the time window can take very long.

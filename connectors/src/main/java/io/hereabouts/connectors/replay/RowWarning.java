@@ -9,6 +9,7 @@ public enum RowWarning {
     GAP_SHIFTED("its local time does not exist (daylight saving time); shifting it forward by the gap"),
     NO_FIX("it has no fix, because its location is 0,0 or 'when' is false; it is sent without a location"),
     OUT_OF_ORDER("its time is earlier than that of a previous row; sending it at once"),
+    NO_DATA("it has units, a note or a total, and no data; leaving it out"),
     ENDED("its time in 'expires' has passed; leaving it out");
 
     private final String text;

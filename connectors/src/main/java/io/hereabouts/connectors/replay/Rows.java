@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.table.DialectException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 
 /** A cursor over the rows of a file, which gives each row as JSON. Not thread-safe. */
 interface Rows extends Closeable {
@@ -41,6 +42,11 @@ interface Rows extends Closeable {
 
     /** Returns how many lines have been read, including headers and empty lines. A track point counts as one line. */
     long linesRead();
+
+    /** Returns the lines of the units, notes and totals that have been skipped in a table. */
+    default List<Long> noteLines() {
+        return List.of();
+    }
 
     /** Returns the current row as it is written in the file, without its line end. */
     String text();

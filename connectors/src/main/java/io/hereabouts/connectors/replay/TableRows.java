@@ -113,6 +113,11 @@ final class TableRows implements Rows {
     }
 
     @Override
+    public List<Long> noteLines() {
+        return reader.noteLines();
+    }
+
+    @Override
     public String text() {
         return Objects.requireNonNull(row).raw();
     }

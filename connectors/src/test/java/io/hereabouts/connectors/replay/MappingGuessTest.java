@@ -273,6 +273,47 @@ class MappingGuessTest {
                 .contains("--crs EPSG:25832");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiterString = " => ",
+            value = {
+                "time (UTC) => UTC",
+                "Date Time GMT+02:00 => +02:00",
+                "time (UTC-5) => -05:00",
+                "time_utc-1min => UTC"
+            })
+    void shouldTakeTheZoneFromTheHeaderAndAskIfTheOptionDiffers(String column, String zone) throws IOException {
+        Path file = write("a.csv", "sensor," + column + ",n\na,2024-03-01 08:00,1\n");
+
+        assertThat(guess(GuessChoices.NONE, Set.of(), file).json()).contains("\"time-zone\": \"" + zone + "\"");
+        assertThat(guess(inZone(zone), Set.of(), file).questions()).isEmpty();
+        assertThat(guess(inZone("Europe/Berlin"), Set.of(), file).questions())
+                .singleElement()
+                .asString()
+                .contains(column, "--time-zone");
+    }
+
+    @Test
+    void shouldAskForTheIdsOfFixedSensorsIfTheWorldModelCannotBeRead() throws IOException {
+        List<Path> fixed = List.of(write("a.csv", "sensor,time,n\n7,2024-03-01T08:00Z,1\n"));
+        List<Path> moving = List.of(write("b.csv", "bus_id,time,lon,lat\n7,2024-03-01T08:00Z,1,2\n"));
+        ZoneId zone = ZoneId.of("UTC");
+
+        assertThat(MappingGuess.of(fixed, GuessChoices.NONE, zone, null).questions())
+                .singleElement()
+                .asString()
+                .contains("--entity 'sensor/{/sensor}'");
+        assertThat(MappingGuess.of(fixed, choices("site/{/sensor}", null), zone, null)
+                        .questions())
+                .isEmpty();
+        assertThat(MappingGuess.of(moving, GuessChoices.NONE, zone, null).questions())
+                .isEmpty();
+    }
+
+    private static GuessChoices inZone(String zone) {
+        return new GuessChoices(null, List.of(), null, ZoneId.of(zone), null, TableDialect.DETECT);
+    }
+
     private static GuessChoices choices(@Nullable String entity, @Nullable String timeFormat) {
         return new GuessChoices(entity, List.of(), timeFormat, null, null, TableDialect.DETECT);
     }

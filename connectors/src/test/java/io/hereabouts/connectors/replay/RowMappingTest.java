@@ -44,7 +44,7 @@ class RowMappingTest {
             assertThat(mapping.qos()).isZero();
             assertThat(mapping.file().dialect())
                     .isEqualTo(new TableDialect(
-                            StandardCharsets.ISO_8859_1, '\t', '\'', List.of("a"), DecimalMark.COMMA, null));
+                            StandardCharsets.ISO_8859_1, '\t', '\'', List.of("a"), DecimalMark.COMMA, null, false));
         }
     }
 

@@ -126,6 +126,23 @@ class TableReplayTest extends InMemoryReplay {
     }
 
     @Test
+    void shouldReadJsonLinesAmongCommentsAndBlankLines() throws Exception {
+        Path file = file("a.ndjson", "// exported\n{\"id\":\"a\",\"time\":\"2024-03-24T09:00Z\"}\n  \n");
+
+        ReplayReport report = runGuessed(file, TableDialect.DETECT);
+
+        assertThat(report.sent()).isEqualTo(1);
+        assertThat(report.bad()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldCountFooterRows() throws Exception {
+        Path file = file("sensor;time;speed", "a;2024-03-24 09:00;5", "Total;;5", "Source: the city");
+
+        assertThat(runGuessed(file, TableDialect.DETECT).warnings()).containsEntry("no_data", 2L);
+    }
+
+    @Test
     void shouldGuessDespiteARowOfUnits() throws Exception {
         Path file = file("sensor;time;speed", ";;km/h", "a;2024-03-24 09:00;5", "a;2024-03-24 09:01;6");
 

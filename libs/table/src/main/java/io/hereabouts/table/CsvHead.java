@@ -38,7 +38,7 @@ record CsvHead(char separator, TableLayout layout) {
         List<CsvHead> heads = new ArrayList<>();
         for (char separator : separators) {
             Reader start = new StringReader(text.toString());
-            try (CsvRows rows = new CsvRows(start, encoding, separator, given.quote(), 0, Table.MAX_ROW_LENGTH)) {
+            try (CsvRows rows = new CsvRows(start, encoding, separator, given, 0, Table.MAX_ROW_LENGTH)) {
                 if (hasSepLine) {
                     rows.next();
                 }

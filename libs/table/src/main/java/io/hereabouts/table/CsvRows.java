@@ -28,6 +28,7 @@ final class CsvRows implements RawRow.Source {
     private final Charset encoding;
     private final char separator;
     private final char quote;
+    private final boolean multiline;
     private final int width;
     private final int maxLength;
     private long number;
@@ -39,11 +40,12 @@ final class CsvRows implements RawRow.Source {
      * @param width the number of columns, or 0 if it is not known yet
      * @param maxLength the most characters of a row
      */
-    CsvRows(Reader text, Charset encoding, char separator, char quote, int width, int maxLength) {
+    CsvRows(Reader text, Charset encoding, char separator, TableDialect given, int width, int maxLength) {
         this.lines = new TextLines(text, maxLength);
         this.encoding = encoding;
         this.separator = separator;
-        this.quote = quote;
+        this.quote = given.quote();
+        this.multiline = given.multiline();
         this.width = width;
         this.maxLength = maxLength;
     }
@@ -127,7 +129,7 @@ final class CsvRows implements RawRow.Source {
         if (more == 0) {
             return row(number, firstLine, cells);
         }
-        return swallowsRows(firstLine, opened, more, cells.size())
+        return !multiline && swallowsRows(firstLine, opened, more, cells.size())
                 ? unclosed(firstLine, opened)
                 : joined(firstLine, more, cells);
     }

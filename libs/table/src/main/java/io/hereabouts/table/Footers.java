@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the notes and totals below a table. The rules are narrow, because a row that is taken for a footer is not
- * reported: a truncated last row is no note, and a filling station named Total is no sum. Stateless.
+ * Recognizes the notes and totals below a table. The rules are narrow, because a row that is taken for a footer is no
+ * error: a truncated last row is no note, and a filling station named Total is no sum. Stateless.
  */
 final class Footers {
 

@@ -14,8 +14,8 @@ public final class Ids {
     /** A spreadsheet's scientific notation. From 10^11 on, a spreadsheet has dropped digits of the id. */
     private static final Pattern SCIENTIFIC = Pattern.compile("[1-9](?:[.,]\\d{1,18})?[eE]\\+(?:0\\d|10)");
 
-    private static final Pattern LOST =
-            Pattern.compile("(?<![\\p{L}\\d])(?:NaN|nan|n/a|N/A|null|NULL|[1-9][.,]\\d{1,5}E\\+[12]\\d)$");
+    private static final Pattern LOST = Pattern.compile(
+            "(?<![\\p{L}\\d])(?:NaN|nan|n/a|N/A|null|NULL|[1-9](?:[.,]\\d{1,9})?[eE]\\+(?:1[1-9]|2\\d))$");
 
     private Ids() {}
 

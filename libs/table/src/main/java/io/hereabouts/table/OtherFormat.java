@@ -112,7 +112,7 @@ public enum OtherFormat {
     private static final int EXAMINED_BYTES = 16 << 10;
 
     private final String description;
-    private final String signature;
+    private final Pattern signature;
     private final Importer importer;
     private final String wayOut;
 
@@ -126,7 +126,7 @@ public enum OtherFormat {
 
     OtherFormat(String description, String signature, Importer importer, String wayOut) {
         this.description = description;
-        this.signature = signature;
+        this.signature = Pattern.compile(signature, Pattern.DOTALL);
         this.importer = importer;
         this.wayOut = wayOut;
     }
@@ -177,9 +177,7 @@ public enum OtherFormat {
     public static Optional<OtherFormat> of(InputStream content) throws IOException {
         String start = new String(content.readNBytes(EXAMINED_BYTES), ISO_8859_1);
         return Arrays.stream(values())
-                .filter(format -> Pattern.compile(format.signature, Pattern.DOTALL)
-                        .matcher(start)
-                        .lookingAt())
+                .filter(format -> format.signature.matcher(start).lookingAt())
                 .findFirst();
     }
 

@@ -145,7 +145,7 @@ public final class Table {
                 CsvRows.decode(unpacked(source, progress), encoding),
                 encoding,
                 head.separator(),
-                given.quote(),
+                given,
                 head.layout().width(),
                 maxRowLength);
         return checked(content, given.withEncoding(encoding).withSeparator(head.separator()), head.layout());
@@ -153,7 +153,7 @@ public final class Table {
 
     private static Charset encodingOf(Source source) throws IOException {
         try (InputStream in = new UntilDamage(unpacked(source, _ -> {}))) {
-            return Texts.encodingOf(in);
+            return Texts.encodingOf(in, /* mayQuote= */ true);
         }
     }
 
@@ -249,7 +249,15 @@ public final class Table {
                 }
             }
         }
+        // A guess needs a majority of the rows, which a single row below a row of units would lack.
+        if (rows.size() == 2 && !hasFigure(rows.getFirst()) && hasFigure(rows.getLast())) {
+            rows.removeFirst();
+        }
         return new TableSample(columns(), rows);
+    }
+
+    private static boolean hasFigure(Map<String, String> row) {
+        return row.values().stream().anyMatch(RawRow::isFigure);
     }
 
     /** Opens the table at its first row. */

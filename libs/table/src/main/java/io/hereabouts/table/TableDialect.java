@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param header the names of the columns, for a file that has no header row
  * @param decimalMark the decimal mark of the numbers that are written as text
  * @param sheet the name of a workbook's sheet
+ * @param multiline true if the lines of a quoted cell belong to it even if they look like rows between stray quotes
  */
 public record TableDialect(
         @Nullable Charset encoding,
@@ -20,36 +21,41 @@ public record TableDialect(
         char quote,
         List<String> header,
         @Nullable DecimalMark decimalMark,
-        @Nullable String sheet) {
+        @Nullable String sheet,
+        boolean multiline) {
 
     /** The dialect that declares nothing. */
-    public static final TableDialect DETECT = new TableDialect(null, null, '"', List.of(), null, null);
+    public static final TableDialect DETECT = new TableDialect(null, null, '"', List.of(), null, null, false);
 
     public TableDialect {
         header = List.copyOf(header);
     }
 
     public TableDialect withEncoding(@Nullable Charset encoding) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 
     public TableDialect withSeparator(@Nullable Character separator) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 
     public TableDialect withQuote(char quote) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 
     public TableDialect withHeader(List<String> header) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 
     public TableDialect withDecimalMark(@Nullable DecimalMark decimalMark) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
+    }
+
+    public TableDialect withMultiline(boolean multiline) {
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 
     public TableDialect withSheet(@Nullable String sheet) {
-        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet);
+        return new TableDialect(encoding, separator, quote, header, decimalMark, sheet, multiline);
     }
 }

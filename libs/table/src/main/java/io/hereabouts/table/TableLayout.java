@@ -37,6 +37,9 @@ final class TableLayout {
     private final boolean mostlyShort;
     private final int fittingRows;
 
+    /** For each cell of the header, the {@linkplain #shapeOf shapes} that the usual rows have below it. */
+    private final int[] shapes;
+
     /**
      * Finds the layout of a table.
      *
@@ -62,6 +65,12 @@ final class TableLayout {
         boolean usual = 2 * IntStream.of(sizes).filter(size -> size == median).count() > sizes.length;
         usualCells = usual ? median : header.size();
         mostlyShort = sizes.length > 2 && median < header.size();
+        shapes = new int[header.size()];
+        for (RawRow row : body) {
+            for (int i = 0; i < shapes.length && row.cells().size() == usualCells; i++) {
+                shapes[i] |= shapeOf(row.cell(i));
+            }
+        }
         fittingRows = (int) body.stream()
                 .filter(row -> problemOf(row, false) == null && row.cells().size() >= span())
                 .count();
@@ -196,8 +205,8 @@ final class TableLayout {
     }
 
     /**
-     * Returns why a row cannot be used, or null. A row may end with additional empty cells only if most rows do,
-     * because a separator in an unquoted cell would otherwise shift the later cells unnoticed.
+     * Returns why a row cannot be used, or null. A row may end with additional empty cells only if most rows do, or if
+     * it looks like them, because a separator in an unquoted cell would otherwise shift the later cells unnoticed.
      */
     @Nullable
     Problem problemOf(RawRow row, boolean shortRows) {
@@ -207,8 +216,21 @@ final class TableLayout {
         }
         boolean fits = cells < header.size()
                 ? shortRows || mostlyShort || cells >= span()
-                : (shortRows || cells == usualCells) && row.span() <= header.size();
+                : row.span() <= header.size() && (shortRows || cells == usualCells || looksUsual(row, row.text()));
         return fits ? null : new Problem(Kind.COLUMNS, "has " + cells + " columns, expected " + header.size());
+    }
+
+    /** Examines a row that ends with a separator. A space after a separator suggests a text such as "Mill, north". */
+    private boolean looksUsual(RawRow row, String text) {
+        return !text.contains(text.charAt(text.length() - 1) + " ")
+                && IntStream.range(0, shapes.length).allMatch(i -> (shapes[i] & shapeOf(row.cell(i))) != 0);
+    }
+
+    /** Returns one bit, which tells apart an empty cell, a word, a whole number and any other figure. */
+    private static int shapeOf(String cell) {
+        return cell.isEmpty()
+                ? 1
+                : !RawRow.isFigure(cell) ? 2 : MEASURED.matcher(cell).lookingAt() ? 4 : 8;
     }
 
     /** Returns whether a row repeats the header, as it does where files were concatenated. */

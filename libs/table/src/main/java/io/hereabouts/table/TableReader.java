@@ -4,6 +4,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +18,17 @@ public final class TableReader implements Closeable {
 
     private static final int MAX_FOOTER_ROWS = 20;
 
+    /** An empty cell, a dash, anything in brackets, or a common unit. */
+    private static final Pattern UNIT =
+            Pattern.compile("-?|[\\[(]\\D{1,20}[\\])]|°[CFNE]?|%|deg(rees?)?|k?m(/[hs])?|[µm]g/m[³3]");
+
     private final Table table;
     private final RawRow.Source rows;
     private final boolean strict;
     private final Deque<RawRow> ahead = new ArrayDeque<>();
+    private final SortedSet<Long> noteLines = new TreeSet<>();
     private long line;
+    private boolean first = true;
 
     /** Creates a reader. A strict one takes nothing for a comment or a footer, and accepts short rows. */
     TableReader(Table table, RawRow.Source rows, boolean strict) {
@@ -35,6 +45,11 @@ public final class TableReader implements Closeable {
     public @Nullable TableRow next() throws IOException {
         RawRow row = ahead.isEmpty() ? readPastFooter() : ahead.remove();
         return row == null ? null : new TableRow(table, row, table.layout().problemOf(row, strict));
+    }
+
+    /** Returns the lines of the units, notes and totals that have been skipped below the header so far. */
+    public List<Long> noteLines() {
+        return List.copyOf(noteLines);
     }
 
     /** Returns the number of lines that have been read, with those that were skipped. */
@@ -56,7 +71,7 @@ public final class TableReader implements Closeable {
             ahead.add(row);
         }
         while (row == null && !ahead.isEmpty() && Footers.isOne(ahead.getLast(), table)) {
-            ahead.removeLast();
+            noteLines.add(ahead.removeLast().line());
         }
         return ahead.poll();
     }
@@ -72,7 +87,16 @@ public final class TableReader implements Closeable {
                             "line " + row.line()
                                     + " begins another table, whose columns are in another order; save it as a file of its own");
                 }
-                return row;
+                boolean units = first
+                        && !strict
+                        && layout.width() > 1
+                        && row.problem() == null
+                        && row.cells().stream().allMatch(UNIT.asMatchPredicate());
+                first = false;
+                if (!units) {
+                    return row;
+                }
+                noteLines.add(row.line());
             }
         }
         return null;

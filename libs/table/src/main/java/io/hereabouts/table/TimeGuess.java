@@ -10,8 +10,10 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,6 +44,8 @@ public record TimeGuess(List<String> columns, String format, boolean isLocal, bo
             Pattern.compile("\\d[-./ ]++\\w++[-./, ]++\\d|\\d{8}[T ]?\\d\\d:?\\d\\d|^[A-Za-z]{3}.*\\d, \\d");
     private static final Pattern MAYBE_NUMERIC = Pattern.compile("\\d{8}");
     private static final Pattern DOTTED = Pattern.compile("\\d\\d?\\.");
+    private static final Pattern OFFSET =
+            Pattern.compile("(?i)(?:utc|gmt) ?([+−-]) ?(0?\\d|1[0-4])(?::?([0-5]\\d))?h?(?![\\p{L}\\d])");
     private static final int MAX_TEXT_LENGTH = 100;
 
     /** The number of sampled rows on which each format is tried. It is small, because a failed parse is slow. */
@@ -122,6 +126,22 @@ public record TimeGuess(List<String> columns, String format, boolean isLocal, bo
     /** Returns the columns whose names suggest a date or a time, with the best match first. */
     public static Stream<String> namedLikeTimes(TableSample table) {
         return Vocabulary.TIME.columnsOf(table);
+    }
+
+    /** Returns the zone that the name of a column states, as {@code time (UTC)} and {@code Date, GMT+02:00} do. */
+    public Optional<ZoneId> zoneInHeader() {
+        return columns.stream()
+                .filter(column -> Names.words(column).stream().anyMatch(word -> word.matches("utc|gmt")))
+                .findFirst()
+                .map(column -> {
+                    Matcher offset = OFFSET.matcher(column);
+                    return offset.find()
+                            ? ZoneOffset.of((offset.group(1).equals("+") ? "+" : "-")
+                                    + (offset.group(2).length() == 1 ? "0" : "")
+                                    + offset.group(2)
+                                    + Objects.toString(offset.group(3), ""))
+                            : ZoneId.of("UTC");
+                });
     }
 
     /** Returns the text of a row's time, for {@link TimeFormat#parse}. */

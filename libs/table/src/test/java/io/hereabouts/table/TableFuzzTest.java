@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,6 +27,13 @@ class TableFuzzTest {
                         "",
                         "sep=\"\n\"\"\"",
                         "Sites;;\r\nid;name;n\r\n1;\"a\nb\";1.500\r\n2;Höhe;1 234,5\r\nSumme;;2734,5\r\nSource: x",
+                        "# c\nid,t,n\n1,24.03.24 09:00,\"1,5\",\n2.0,,3\n")
+                .map(csv -> arguments((Object) csv.getBytes(UTF_8)));
+    }
+
+    /** These are no seeds, because the fuzzer would spend its time on mutations of them. */
+    static Stream<Arguments> worstCases() {
+        return Stream.of(
                         "a,b,c\n" + "a\",\"b\n".repeat(10_000),
                         "a,b\n1,\"" + "\n".repeat(120_000),
                         "a,b\n" + "Total,1\n".repeat(10_000),
@@ -34,10 +42,17 @@ class TableFuzzTest {
                 .map(csv -> arguments((Object) csv.getBytes(UTF_8)));
     }
 
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("worstCases")
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldHandleWorstCaseWithinLimits(byte[] file) {
+        shouldRefuseOrReadTableWithinLimits(file);
+    }
+
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "10m")
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldRefuseOrReadTableWithinLimits(byte @NotNull @WithLength(max = 1 << 18) [] file) {
+    void shouldRefuseOrReadTableWithinLimits(byte @NotNull @WithLength(max = 2_048) [] file) {
         LIMITS.check(() -> {
             try {
                 read(Tables.of(file, TableDialect.DETECT));

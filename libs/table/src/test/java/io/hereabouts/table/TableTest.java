@@ -102,6 +102,15 @@ class TableTest {
     }
 
     @Test
+    void shouldAcceptAdditionalEmptyCellsUnlessRowLooksShifted() throws IOException {
+        String table = "name,lon,count,note\n" + "A,1.5,2,x\nA,1.5,2,\n".repeat(3);
+
+        assertThat(lines(table + "B,2.5,3,y,\nC,2.5,3,,,")).endsWith("B|2.5|3|y", "C|2.5|3|");
+        assertThat(lines(table + "B,2,5,3,\nB,C,2.5,3,\nB,2.5,3,y,z")).endsWith("8 COLUMNS", "9 COLUMNS", "10 COLUMNS");
+        assertThat(lines("n,name,note\n1,A,x\n2,B,y\n3,Mill, north,")).endsWith("4 COLUMNS");
+    }
+
+    @Test
     void shouldReadLineBreaksInQuotedCells() throws IOException {
         assertThat(lines("id,address\r\n1,\"Main St\r\nBerlin, DE\"\r\n2,\"a\n\nb\"\r\n"))
                 .containsExactly("id|address", "1|Main St\nBerlin, DE", "2|a\n\nb");
@@ -116,6 +125,11 @@ class TableTest {
                         "id|name|lon", "2 QUOTE", "2|Hill|12", "3|Pipe 5\"|13", "5 QUOTE", "6 QUOTE", "6|End|16");
         assertThat(lines("id,name,lon\n1,\"Mill,11\n2,Hill,12\"\n3,End,13\n"))
                 .containsExactly("id|name|lon", "2 QUOTE", "2|Hill|12\"", "3|End|13");
+    }
+
+    @Test
+    void shouldGuessFromSingleRowBelowUnits() throws IOException {
+        assertThat(Tables.of("id,lon\n,Grad\na,11.5").sample().values("lon")).containsExactly("11.5");
     }
 
     @Test

@@ -31,6 +31,20 @@ class TextsTest {
             windows-1252   | Plaza de España;Málaga
             windows-1252   | Hôtel de ville;Bibliothèque;Crèche
             windows-1252   | Nørrebro;Århus;Sønderborg
+            windows-1252   | Müller;Straße;café;København
+            windows-1252   | console.title=København
+            windows-1252   | Málaga
+            windows-1252   | 1;Öhringen
+            windows-1252   | 1;Cefalù;2;Forlì
+            windows-1252   | 1;Sertã;2;Constância
+            windows-1252   | PM10 in µg/m³;Fläche in m²;5 €
+            windows-1252   | „Zur Mühle“ – Tor 1
+            windows-1254   | Kadıköy;Beşiktaş;Şişli
+            windows-1257   | Šiauliai;Panevėžys;Klaipėda
+            windows-1257   | Rīga;Liepāja;Ķekava;Cēsis
+            windows-1253   | Αθήνα;Θεσσαλονίκη
+            x-MacRoman     | Mühlweg;Höhe;Straße
+            Shift_JIS      | 東京駅;新宿三丁目;さいたま新都心
             windows-1250   | Łódź Śródmieście;główne wejście;Żeromskiego, północna część
             windows-1250   | Náměstí Míru;Hlavní nádraží;Křižíkova
             windows-1251   | название;Остановка на главной площади города;Новая станция метро
@@ -53,8 +67,22 @@ class TextsTest {
         damaged[damaged.length - 4] = (byte) 'ö';
 
         assertThatThrownBy(() -> Texts.decode(damaged, null)).hasMessageContaining("line 21 is not UTF-8");
-        assertThatThrownBy(() -> Texts.decode("Málaga".getBytes(ISO_8859_1), null))
-                .hasMessageContaining("does not show its encoding");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            windows-1250 | Krzywiń   | Krzywiñ
+            windows-1257 | Joniškis  | Joniðkis
+            """)
+    void shouldShowReadingsOfDoubtfulTableButNotOfSettings(String encoding, String name, String western) {
+        byte[] bytes = ("id;name\n1;" + name).getBytes(Charset.forName(encoding));
+
+        assertThatThrownBy(() -> Tables.of(bytes, TableDialect.DETECT))
+                .isInstanceOf(DialectException.class)
+                .hasMessageContainingAll("'" + name + "' in ", "'" + western + "' in windows-1252", "as UTF-8");
+        assertThatThrownBy(() -> Texts.decode(bytes, null))
+                .hasMessageContainingAll("windows-1252", "as UTF-8")
+                .hasMessageNotContaining(western);
     }
 
     @Test

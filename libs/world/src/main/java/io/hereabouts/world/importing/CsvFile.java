@@ -80,6 +80,7 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         private final int nameColumn;
         private final int geometryColumn;
         private long bytesRead;
+        private int notes;
 
         Rows(CsvFile csv, Table table, ReadProgress progress) throws IOException {
             this.csv = csv;
@@ -103,10 +104,22 @@ public record CsvFile(Path file, CsvLayout layout, ImportRules rules) implements
         public @Nullable RawFeature next() throws IOException {
             try {
                 TableRow row = reader.next();
-                return row == null ? null : feature(row);
+                return row == null ? nextNote() : feature(row);
             } catch (IOException e) {
                 throw csv.explained(e);
             }
+        }
+
+        private @Nullable RawFeature nextNote() {
+            List<Long> lines = reader.noteLines();
+            return notes == lines.size()
+                    ? null
+                    : RawFeature.without(
+                            RawFeature.Kind.LEFT_OUT,
+                            "line " + lines.get(notes++),
+                            null,
+                            Map.of(),
+                            "units, a note or a total");
         }
 
         private RawFeature feature(TableRow row) throws IOException {

@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.table.Ids;
 import io.hereabouts.world.importing.ImportRules.DuplicateIds;
 import java.io.Closeable;
 import java.io.IOException;
@@ -75,6 +76,11 @@ public final class FeatureReader implements Closeable {
         }
         if (id == null) {
             return bad(raw, null, "no id: " + rules.ids().whyNone(raw.properties()));
+        }
+        String column = rules.ids().property();
+        if (column != null && Ids.isLost(raw.properties().getOrDefault(column, ""))) {
+            return bad(
+                    raw, null, "'" + raw.properties().get(column) + "' in '" + column + "' is a missing or rounded id");
         }
         try {
             return toFeature(raw, id, geometry);

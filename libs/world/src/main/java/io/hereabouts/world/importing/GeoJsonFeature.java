@@ -3,6 +3,7 @@ package io.hereabouts.world.importing;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.record.JsonProperties;
+import io.hereabouts.table.Ids;
 import io.hereabouts.table.ReferenceSystem;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,9 @@ final class GeoJsonFeature {
     /** Converts a Feature. Its coordinates are in {@code system}, unless the Feature names another system. */
     static RawFeature read(String position, JsonNode node, ReferenceSystem system) {
         JsonNode named = node.path("id");
-        String id = named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
+        String id = named.isNumber()
+                ? Ids.canonical(JsonProperties.text(named))
+                : named.isValueNode() && !named.isNull() ? JsonProperties.text(named) : null;
         Map<String, String> properties = JsonProperties.texts(node.path("properties"));
         // An entity cannot have a property without a name, so it must not be guessed as the id either.
         properties.remove("");

@@ -81,7 +81,7 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered,
             return prefix + number;
         }
         String id = property == null ? featureId : properties.get(property);
-        return id == null || id.isEmpty() ? null : prefix + id;
+        return id == null || id.isEmpty() ? null : prefix + (property == null ? id : Ids.canonical(id));
     }
 
     /**

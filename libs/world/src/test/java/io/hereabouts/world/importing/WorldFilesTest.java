@@ -123,7 +123,7 @@ final class WorldFilesTest {
         PhysicalEntity entity =
                 entities(read(geoJson(rules, collection(feature(members))))).get(0);
 
-        assertThat(entity.id().value()).isEqualTo("12345678.0");
+        assertThat(entity.id().value()).isEqualTo("12345678");
         assertThat(entity.properties().values())
                 .isEqualTo(Map.of("kind", "5.0", "small", "0.0001", "list", "10000000.0\n2", "beyond", "Infinity"));
     }
@@ -270,7 +270,7 @@ final class WorldFilesTest {
                 {"files": [
                   {"file": "a.geojson.gz", "category": {"osm": true}},
                   {"file": "b.csv", "csv": {"lon": "x", "lat": "y", "separator": ";", "decimalComma": true,
-                   "encoding": "iso-8859-1", "multiline": true},
+                   "encoding": "iso-8859-1", "multiline": false},
                    "id": {"property": "n", "prefix": "p/"}, "duplicateIds": "first", "repair": true,
                    "category": {"property": "c", "under": "u"}}]}
                 """, directory);

@@ -73,7 +73,11 @@ record FeatureSample(List<RawFeature> features) {
                 .sorted()
                 .toList();
         return new TableSample(
-                columns, features.stream().map(RawFeature::properties).toList());
+                columns,
+                features.stream()
+                        .filter(each -> each.problem() == null || each.problem().kind() != RawFeature.Kind.LEFT_OUT)
+                        .map(RawFeature::properties)
+                        .toList());
     }
 
     /** Returns true if the sample is not empty, and none of its features has its own id. */

@@ -177,6 +177,7 @@ public record ImportChoices(Map<ImportOption, String> values) {
         return TableDialect.DETECT
                 .withSheet(values.get(LAYER))
                 .withEncoding(encoding())
+                .withMultiline(hasAny(ImportOption.MULTILINE))
                 .withSeparator(
                         hasAny(SEPARATOR) ? text(SEPARATOR).replace("tab", "\t").charAt(0) : null)
                 .withDecimalMark(

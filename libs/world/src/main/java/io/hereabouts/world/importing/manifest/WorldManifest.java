@@ -196,10 +196,9 @@ public final class WorldManifest {
                 .withEncoding(csv.parsed("encoding", WorldManifest::charset)
                         .or(() -> declared)
                         .orElse(null))
+                .withMultiline(csv.flag("multiline"))
                 .withDecimalMark(csv.has("decimalComma") ? mark : null);
         ReferenceSystem system = csv.parsed("crs", ReferenceSystem::of).orElse(ReferenceSystem.LON_LAT);
-        // This key has no effect, because a quoted value may always contain line breaks.
-        csv.flag("multiline");
         Optional<CsvLayout> layout = csv.attempt("", () -> new CsvLayout(place(csv, moving), dialect, system));
         csv.refuseUnknownKeys();
         return layout;
