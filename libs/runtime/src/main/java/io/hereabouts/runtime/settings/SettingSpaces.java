@@ -43,10 +43,15 @@ public final class SettingSpaces implements ConfigSourceInterceptor {
             return setting;
         }
         String value = setting.getValue();
+        String key = name.replaceFirst("^hereabouts\\.", "");
+        if (DIRECTORIES.contains(key) && stripped(value).matches("([\"']).*\\1") && !new File(value).isDirectory()) {
+            problems.add(
+                    key + " in " + sourceOf(setting) + " is in quotes, which would become a part of the name of a new"
+                            + " directory; remove the quotes");
+        }
         if (value.equals(stripped(value))) {
             return setting;
         }
-        String key = name.replaceFirst("^hereabouts\\.", "");
         String where = key + " in " + sourceOf(setting);
         if (PASSWORDS.contains(key)) {
             return setting.withValue(password(where, value));

@@ -116,6 +116,12 @@ class SavedSettingsTest {
     }
 
     @Test
+    void shouldRefuseADataDirectoryInQuotes() {
+        assertThatThrownBy(() -> load(Map.of("HEREABOUTS_DATA", "\"store\"")))
+                .hasMessageContaining("remove the quotes");
+    }
+
+    @Test
     void shouldRefuseADataDirectoryThatIsOnlyASpace() {
         assertThatThrownBy(() -> load(Map.of("HEREABOUTS_DATA", " "))).hasMessageContaining("data is empty");
     }
