@@ -11,12 +11,15 @@ import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +62,13 @@ final class ObjectValue {
     /** Takes a payload apart; null if it is not a JSON object in UTF-8, or has more than 64 KiB. */
     static @Nullable ObjectValue of(StatePayload stored) {
         ByteBuffer bytes = stored.getPayload();
-        if (bytes == null || bytes.remaining() > MAX_BYTES || !beginsWithBrace(bytes)) {
+        if (bytes == null || !mayBeObject(bytes)) {
             return null;
         }
         ByteBuffer json = NonFiniteNumbers.asNulls(bytes);
         ObjectValue object = new ObjectValue(stored.getTopic(), Measured.of(stored), json);
         try {
-            if (!object.read(UTF_8.newDecoder().decode(json.duplicate()).toString())) {
+            if (!object.read(textOf(json))) {
                 return null;
             }
         } catch (IOException e) {
@@ -80,12 +83,35 @@ final class ObjectValue {
         return object;
     }
 
-    private static boolean beginsWithBrace(ByteBuffer bytes) {
+    /** Returns the names of the fields that {@link #of} finds, without copying their values; null if it returns null. */
+    static @Nullable Set<String> namesOf(ByteBuffer payload) {
+        if (!mayBeObject(payload)) {
+            return null;
+        }
+        Set<String> names = new HashSet<>();
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(textOf(NonFiniteNumbers.asNulls(payload)))) {
+            parser.nextToken();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                names.add(name);
+                parser.nextToken();
+                parser.skipChildren();
+            }
+            return parser.nextToken() == null ? names : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private static String textOf(ByteBuffer json) throws CharacterCodingException {
+        return UTF_8.newDecoder().decode(json.duplicate()).toString();
+    }
+
+    private static boolean mayBeObject(ByteBuffer bytes) {
         int index = bytes.position();
         while (index < bytes.limit() && Character.isWhitespace(bytes.get(index))) {
             index++;
         }
-        return index < bytes.limit() && bytes.get(index) == '{';
+        return bytes.remaining() <= MAX_BYTES && index < bytes.limit() && bytes.get(index) == '{';
     }
 
     /** Reads the fields, and returns whether nothing follows the object. */

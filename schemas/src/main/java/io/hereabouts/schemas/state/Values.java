@@ -134,13 +134,15 @@ public record Values(List<StatePayload> payloads) {
      * one hides the older one completely, so the last message of each shape is enough to compute the values.
      */
     public static int shapeOf(String topic, ByteBuffer payload) {
-        ObjectValue object = ObjectValue.of(whole(topic, payload, new Measured(0, 0)));
-        int names = object == null
-                ? -1
-                : object.fields().stream()
-                        .mapToInt(field -> hashOf(field.name()))
-                        .sum();
-        return 31 * hashOf(topic) + names;
+        Set<String> names = ObjectValue.namesOf(payload);
+        if (names == null) {
+            return 31 * hashOf(topic) - 1;
+        }
+        int shape = 31 * hashOf(topic);
+        for (String name : names) {
+            shape += hashOf(name);
+        }
+        return shape;
     }
 
     private static int hashOf(String name) {

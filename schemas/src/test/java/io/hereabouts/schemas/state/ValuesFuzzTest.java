@@ -68,6 +68,14 @@ class ValuesFuzzTest {
                 ByteBuffer payload = ByteBuffer.wrap((step & 1) == 0 ? even : odd);
                 long time = 1L + (step >> 3 & 31);
                 var _ = Values.shapeOf(topic, payload);
+                ObjectValue object = ObjectValue.of(Values.whole(topic, payload, new Measured(time, 40)));
+                assertThat(ObjectValue.namesOf(payload))
+                        .isEqualTo(
+                                object == null
+                                        ? null
+                                        : object.fields().stream()
+                                                .map(ObjectValue.Field::name)
+                                                .collect(Collectors.toSet()));
                 values = values.after(topic, payload, new Measured(time, 40));
                 check(values);
             }
