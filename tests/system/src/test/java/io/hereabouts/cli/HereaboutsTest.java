@@ -155,6 +155,18 @@ class HereaboutsTest {
     }
 
     @Test
+    void shouldNotReplayTheOwnTimeOfAFixOverMqtt(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("van.csv"), "sent,fixed,x\n1709280060,1709280000,13\n");
+        Path mapping = Files.writeString(
+                directory.resolve("van.yaml"),
+                "{entity: van/1, to: fleet/1, time: /sent, location: {lon: /x, lat: /x, time: /fixed}}");
+
+        assertThat(run("replay", file.toString(), "--mapping=" + mapping, "--mqtt=127.0.0.1:1"))
+                .isEqualTo(2);
+        assertThat(err.toString()).contains("has both time and location.time");
+    }
+
+    @Test
     void shouldPrintTheMessagesOfADryRunAndExitWith4IfARowIsRefused(@TempDir Path directory) throws Exception {
         String file = Files.writeString(directory.resolve("vans.csv"), """
                         vehicle,time,lat,lon,speed
