@@ -44,9 +44,6 @@ record FleetFixes(int rows, int vans, long seed, long end) {
 
     private static final long INTERVAL_MILLIS = 10_000;
 
-    /** A parked van repeats each fix in this many messages. */
-    private static final int MESSAGES_PER_OLD_FIX = 100;
-
     private record VanFix(int van, long time, double lon, double lat, int speed, double fuel) {
         String entity() {
             return "van/" + van;
@@ -116,7 +113,7 @@ record FleetFixes(int rows, int vans, long seed, long end) {
     /**
      * Writes the records that an edge writes for a publish rule with a location and a time.
      *
-     * @param isParked whether each message repeats a fix that is older than the message
+     * @param isParked whether each message repeats its van's one fix, which is older than the message
      */
     void publish(KafkaConnection kafka, TopicCatalogue topics, boolean isParked) {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(kafka.producer("perf-history"))) {
@@ -136,8 +133,7 @@ record FleetFixes(int rows, int vans, long seed, long end) {
         List<UserProperty> properties = new ArrayList<>();
         LonLat at = new LonLat(fix.lon, fix.lat, 0f, /* shown= */ true, fix.time);
         if (isParked) {
-            long parked = fix.time - (fix.time - start()) % (MESSAGES_PER_OLD_FIX * INTERVAL_MILLIS) - 1;
-            at = new LonLat(13 + fix.van / 1e6, 52.5, 0f, /* shown= */ true, parked);
+            at = new LonLat(13 + fix.van / 1e6, 52.5, 0f, /* shown= */ true, start() - 1);
             properties.add(new UserProperty(UserPropertyNames.DEFAULT.eventTime(), Timestamps.format(fix.time)));
         }
         return Publication.newBuilder()

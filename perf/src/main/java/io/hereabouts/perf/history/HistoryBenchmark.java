@@ -49,6 +49,7 @@ public final class HistoryBenchmark extends Benchmark {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int MESSAGES_OF_A_PARKED_VAN = 10;
 
     @Option(names = "--rows", description = "fixes of the fleet")
     @Range(min = 1, max = 10_000_000)
@@ -75,11 +76,14 @@ public final class HistoryBenchmark extends Benchmark {
             RecorderConfig live = newTopics(kafka, "live");
             fleet.publish(live.kafka(), live.topics(), /* isParked= */ false);
             RecorderConfig parked = newTopics(kafka, "parked");
-            fleet.publish(parked.kafka(), parked.topics(), /* isParked= */ true);
+            // With so many vans, few fixes are repeated within a batch, as when the recorder has caught up.
+            new FleetFixes(rows, Math.ceilDiv(rows, MESSAGES_OF_A_PARKED_VAN), seed, fleet.end())
+                    .publish(parked.kafka(), parked.topics(), /* isParked= */ true);
             Path messages = fleet.writeMessages(directory.resolve("messages.csv"));
             Path log = fleet.writeLog(directory.resolve("log.csv"));
             Path history = directory.resolve("history");
             Path baseline = directory.resolve("baseline.db");
+            // This run warms up the JIT compiler.
             var _ = record(live, history);
             for (int round = 0; round < rounds; round++) {
                 add("sqlite3", importWithSqlite(messages, baseline));

@@ -1,0 +1,4 @@
+@NullMarked
+package io.hereabouts.perf.history;
+
+import org.jspecify.annotations.NullMarked;
