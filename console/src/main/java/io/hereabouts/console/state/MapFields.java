@@ -49,6 +49,8 @@ final class MapFields {
     private final Map<String, Set<JsonNode>> samples = new TreeMap<>();
     private @Nullable String aggregated;
     private int excessBytes;
+    private boolean hasBoolean;
+    private boolean hasOtherValue;
 
     MapFields(String field) {
         this.field = field;
@@ -77,7 +79,19 @@ final class MapFields {
                         : null;
             }
         }
-        return values.get(field);
+        JsonNode value = values.get(field);
+        if (value == null) {
+            return null;
+        }
+        hasBoolean |= value.isBoolean();
+        hasOtherValue |= !value.isBoolean();
+        // A quoted number stays a text, because it may be one of several names, such as a bus line.
+        return value.isTextual() ? value : unquoted(value);
+    }
+
+    /** Returns whether the field has values in the entities that were read, and all of them are booleans. */
+    boolean isBoolean() {
+        return hasBoolean && !hasOtherValue;
     }
 
     /** Returns the sorted paths in the entities that were read, each with one number or some distinct texts. */
@@ -138,8 +152,7 @@ final class MapFields {
                     && (value.isTextual()
                             ? isShort(value.textValue())
                             : shown.isDouble() && Double.isFinite(shown.doubleValue()))) {
-                // A quoted number stays a text, because it may be one of several names, such as a bus line.
-                values.put(path.toString(), value.isTextual() ? value : shown);
+                values.put(path.toString(), value);
             }
         }
     }

@@ -75,8 +75,10 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
     }
 
     /**
-     * Adds {@code markers}, {@code crowd}, {@code samples}, {@code fields} and {@code aggregatedField} to an overview.
-     * All entities of a {@link Kind} get their own markers, or none does, because an arbitrary part of them would
+     * Adds {@code markers}, {@code crowd}, {@code samples}, {@code fields}, {@code aggregatedField} and
+     * {@code isBoolean} to an overview.
+     *
+     * <p>All entities of a {@link Kind} get their own markers, or none does, because an arbitrary part of them would
      * misstate their density.
      *
      * @param entities the entities whose bounding boxes intersect the viewport, in an order that is the same for each
@@ -109,6 +111,7 @@ record Markers(BoundingBox viewport, String field, int maxCells) {
             }
         });
         answer.put("aggregatedField", fields.aggregated());
+        answer.put("isBoolean", fields.isBoolean());
     }
 
     private ObjectNode summarize(List<StateRow> crowd, MapFields fields) {

@@ -164,6 +164,18 @@ class OverviewTest {
     }
 
     @Test
+    void shouldSayWhetherAllValuesOfTheFieldAreBooleans() throws Exception {
+        publish("van/1", fix(1, 2), "{\"speed\": true}");
+        JsonNode booleans = overview("", false, EARTH, 0, true);
+        publish("van/2", fix(1, 2), "{\"speed\": 1}");
+
+        assertThat(booleans.path("markers").findValuesAsText("value")).containsExactly("1.0");
+        assertThat(booleans.path("isBoolean").asBoolean()).isTrue();
+        assertThat(overview("", false, EARTH, 0, true).path("isBoolean").asBoolean())
+                .isFalse();
+    }
+
+    @Test
     void shouldListANumberAfterAnyNumberOfTexts() throws Exception {
         for (int van = 0; van < 10; van++) {
             ObjectNode payload = Request.JSON.createObjectNode();
