@@ -42,7 +42,7 @@ describe('api.js', () => {
         };
         answer(test, new ReadableStream({ start }));
         const reasons = [];
-        for await (const { reason } of liveLines({ topicFilter: '#' })) reasons.push(reason);
+        for await (const { reason } of liveLines({ topicFilter: '#' }, test.signal)) reasons.push(reason);
         assert.deepEqual(reasons, ['grün', 'two']);
     });
 

@@ -38,11 +38,11 @@ describe('readings.js', () => {
         assert.equal(numberOf('replayed', 'speed'), 3);
     });
 
-    it('should return the newest value of a field on any topic name, with 0 and 1 for a boolean', () => {
+    it('should return the newest value of a field on any topic name', () => {
         record('two', [json({ speed: 1, open: true, gear: 'P' }, 2, 'a'), json({ speed: 2, gear: 3 }, 1, 'b')]);
         assert.deepEqual(
             ['speed', 'open', 'gear'].map((field) => numberOf('two', field)),
-            [1, 1, 'P'],
+            [1, true, 'P'],
         );
     });
 

@@ -398,7 +398,7 @@ public final class Browser implements AutoCloseable {
         String labelsOfNextFrame = """
                 const [labels, context] = [[], document.querySelector('canvas.things').getContext('2d')];
                 context.fillText = (label) => labels.push(label);
-                const { repaint } = await import(new URL('map/things.js', document.querySelector('[type=module]').src));
+                const { repaint } = await import(new URL('map/markers.js', document.querySelector('[type=module]').src));
                 repaint();
                 await new Promise(requestAnimationFrame);
                 delete context.fillText;

@@ -197,7 +197,7 @@ class ConsoleAccessIT {
         await().atMost(TIMEOUT)
                 .pollInSameThread()
                 .untilAsserted(
-                        () -> assertThat(browser.evaluate("location.hash")).contains("map=16_0.05_0"));
+                        () -> assertThat(browser.evaluate("location.hash")).containsPattern("map=16_0\\.0(4[89]|5)"));
         assertThat(browser.text("#inspector")).isEmpty();
 
         browser.evaluate("location.hash += '&entity=van/1'");

@@ -290,7 +290,6 @@ class ConsolePageIT {
         browser.sees("#now-list", van, "van/1", "last_reported 11 Aug 2023, 10:00:00", "due 11 Aug 2023, 11:30:00");
         browser.type("#now-search", "onerror");
         browser.sees("#now-events", van + " · Yard " + MARKUP);
-        // The places appear above the list, and move it.
         browser.sees("#now-places", "yard/1", "van/1");
         browser.press("#now-list", "Van");
         browser.sees("#inspector .reading", "11 Aug 2023, 10:00:00", "11 Aug 2023, 11:30:00");
@@ -459,7 +458,7 @@ class ConsolePageIT {
         assertThat(browser.text("#inspector .reading dd span")).isEqualTo("3");
         assertThat(browser.text("#inspector .reading")).contains("door.state");
         browser.press("#inspector", "Follow");
-        browser.hasUrlWith("_0.02_0.01");
+        browser.seesMarkers("van/1");
         browser.hasUrlWith("follow=van%2F1");
 
         browser.back();

@@ -1,6 +1,6 @@
 // The history in the Subscribe view: the chart of a field over all members of the neighborhood.
 
-import { documentOf, get, request, session } from '../common/api.js';
+import { documentOf, get, read, session } from '../common/api.js';
 import { fieldChart } from '../history/chart.js';
 import { $, h, help } from '../common/dom.js';
 import { historySection } from '../history/history.js';
@@ -34,7 +34,7 @@ const section = historySection(h('h2', 'History', help('docs/guides/history.md')
 async function sampleMembers(signal) {
     if (!session.permissions.readState) return [];
     const { descriptor, isMoving } = required(neighborhood);
-    const response = await request('POST', `state?limit=${SAMPLE}`, descriptor, signal);
+    const response = await read('POST', `state?limit=${SAMPLE}`, descriptor, signal);
     const { features } = /** @type {Answer<'post', 'state'>} */ (await documentOf(response));
     // A moving stage may be empty now, although vehicles have passed through it.
     return features.length || !isMoving ? features : (await get('state', { limit: SAMPLE }, signal)).features;

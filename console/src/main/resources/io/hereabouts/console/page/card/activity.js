@@ -2,13 +2,14 @@
 // it, and its recent events.
 
 import { loadMembers, memberList } from './aggregates.js';
-import { entityPath, get, session, settled } from '../common/api.js';
+import { AlarmCauses } from './alarms.js';
+import { entityPath, get, session, settled, statusOf } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
 import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
+import { stateOf } from './latest.js';
 import { testedBy } from '../rules/rulebook.js';
-import { aggregateOf, flatten, readingsOf, record, removeReadings } from '../common/readings.js';
-import { state } from '../common/state.js';
-import { things, thingsInView } from '../map/things.js';
+import { aggregateOf, flatten, readingsOf } from '../common/readings.js';
+import { thingsInView } from '../map/things.js';
 import { age, atParameter, clock, clockOfField, moment, shownTime, zonedClock } from '../common/time.js';
 import { messageOf, number } from '../common/values.js';
 
@@ -20,26 +21,6 @@ const MAX_INSIDE = 50;
 const MAX_EVENTS = 5;
 const NAMES_PER_REFRESH = 20;
 const NOT_RECORDED = 'No message of this entity was recorded in the 24 hours before.';
-
-/**
- * Fetches the state of an entity at the shown time, or returns null if there is none. It uses a prefix search, because
- * a request by id could return 404, which browsers log as an error.
- *
- * @param {string} id
- */
-export async function stateOf(id) {
-    if (!session.permissions.readState) return null;
-    const time = shownTime;
-    const [first] = (await get('state', { prefix: id, limit: 1, ...atParameter(time) })).features;
-    if (time !== shownTime) return null;
-    if (first?.id !== id) {
-        // The card of a forgotten entity must not show its old values.
-        if (!things.live.has(id) && !state.live) removeReadings(id);
-        return null;
-    }
-    record(id, first.properties.payloads ?? [], first.properties.lastHeard);
-    return first;
-}
 
 /**
  * Returns whether an entity is a place that publishes nothing by itself, such as the adjacent district.
@@ -55,13 +36,14 @@ const hasOnlyAggregates = ({ properties: { payloads } }) =>
  * that have published since the site was created. The state at a past time has only the positions.
  *
  * @param {Entity} site
+ * @param {AbortSignal} signal
  */
-async function occupantsOf({ id, geometry }) {
+async function occupantsOf({ id, geometry }, signal) {
     const queries = [
         ...(shownTime == null ? [{ inside: id }] : []),
         ...(geometry?.type.endsWith('Polygon') ? [{ within: `ENTITY (${id})`, ...atParameter(shownTime) }] : []),
     ];
-    const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE })));
+    const answers = await Promise.all(queries.map((query) => get('state', { ...query, limit: MAX_INSIDE }, signal)));
     const found = answers.flatMap(({ features }) => features).filter((each) => !hasOnlyAggregates(each));
     const byId = new Map(found.map((feature) => [feature.id, feature]));
     return { features: [...byId.values()], next: answers.some(({ next }) => next) };
@@ -70,9 +52,10 @@ async function occupantsOf({ id, geometry }) {
 /**
  * @param {StateFeature | null} latest
  * @param {Map<string, string | null | undefined>} names the names of geofences by their ids
+ * @param {AlarmCauses} causes
  * @param {(id: string) => unknown} open
  */
-function status(latest, names, open) {
+function status(latest, names, causes, open) {
     if (!latest) return [];
     /** @param {string} id */
     const nameOf = (id) => names.get(id) ?? id;
@@ -87,18 +70,7 @@ function status(latest, names, open) {
     const duration = lastHeard ? ` for ${age(lastHeard)}` : '';
     return [
         silent.length > 0 && h('p.error', `Silent${duration}, by the rule ${silent.join(', ')}.`),
-        alarms
-            ?.slice(0, MAX_INSIDE)
-            .map(({ rule, geofence, since }) =>
-                h(
-                    'p.error',
-                    'An alarm of the rule ',
-                    h('b', rule),
-                    ' is raised',
-                    geofence && ` in ${nameOf(geofence)}`,
-                    ` since ${moment(since)}.`,
-                ),
-            ),
+        alarms?.slice(0, MAX_INSIDE).map((alarm) => causes.box(alarm, alarm.geofence && nameOf(alarm.geofence))),
         h(
             'dl.pairs',
             line('Last heard', lastHeard ? moment(lastHeard) : 'never'),
@@ -182,97 +154,142 @@ const readingSection = ([topic, { time, fields }]) =>
     );
 
 /**
- * Creates the updating parts of an entity's card. `refresh` queries the server, updates `element`, and returns the
- * entity's latest state, if any. `refreshEvents` updates `eventList`. They are separate, because the events come from
- * the history database, whose failure must not delay the latest state.
- *
- * @param {string} id
- * @param {Entity | null} site the entity's Feature in the world model, or null
- * @param {(id: string) => unknown} open a function that opens the card of another entity id
+ * The updating parts of an entity's card. `refresh` updates `element`, and `refreshEvents` updates `eventList`. They
+ * are separate, because the events come from the history database, whose failure must not delay the latest state.
  */
-export function activity(id, site, open) {
-    const [top, topics, bottom] = [h('div.stack'), h('div.stack'), h('div.stack')];
-    const when = h('p.past');
-    const eventList = h('div.stack.activity');
+export class Activity {
+    #id;
+    #site;
+    #open;
+    #causes;
+    #closing = new AbortController();
+    #when = h('p.past');
+    #warning = h('p.warning', { role: 'status' });
+    #top = h('div.stack');
+    #topics = h('div.stack');
+    #bottom = h('div.stack');
     /** @type {TrackerEvent[]} */
-    let events = [];
+    #events = [];
     /** @type {Map<string, string | null | undefined>} */
-    const names = new Map();
+    #names = new Map();
 
     /**
-     * Fetches the names of a few more of the geofences that the card lists, of which the state has only the ids.
+     * The state that the card shows, with the time to which it belongs. It stays while the server is unreachable.
      *
-     * @param {StateFeature | null} latest
+     * @type {{latest: StateFeature, time: number | null} | null}
      */
-    async function loadNames(latest) {
-        if (!session.permissions.readWorld) return;
-        const ids = latest?.properties.geofences?.slice(0, MAX_INSIDE).map(({ geofence }) => geofence) ?? [];
-        for (const other of [...new Set(ids)].filter((each) => !names.has(each)).slice(0, NAMES_PER_REFRESH))
-            names.set(other, (await settled(get(entityPath(other)))).value?.name);
+    #shown = null;
+
+    element = h('div.stack.activity', this.#when, this.#warning, this.#top, this.#topics, this.#bottom);
+    eventList = h('div.stack.activity.events');
+
+    /**
+     * @param {string} id
+     * @param {Entity | null} site the entity's Feature in the world model, or null
+     * @param {(id: string) => unknown} open a function that opens the card of another entity id
+     */
+    constructor(id, site, open) {
+        this.#id = id;
+        this.#site = site;
+        this.#open = open;
+        this.#causes = new AlarmCauses(id);
+    }
+
+    /** Aborts the requests, so that one that hangs does not delay the next card. */
+    close() {
+        this.#closing.abort();
     }
 
     /** Removes what was read for another time. The next refresh fills the card again. */
-    function reset() {
-        events = [];
-        [when, top, topics, bottom, eventList].forEach((part) => patch(part));
+    reset() {
+        this.#events = [];
+        this.#shown = null;
+        [...this.element.children, this.eventList].forEach((part) => patch(part));
     }
 
-    async function refresh() {
-        const time = shownTime;
+    /** Queries the server, and returns the entity's latest state, if any. */
+    async refresh() {
+        const [id, site, open, time, { signal }] = [this.#id, this.#site, this.#open, shownTime, this.#closing];
         try {
             const [latest, inside, members] = await Promise.all([
-                stateOf(id),
-                session.permissions.readState && site ? occupantsOf(site) : null,
-                loadMembers(id),
+                stateOf(id, signal),
+                session.permissions.readState && site ? occupantsOf(site, signal) : null,
+                loadMembers(id, signal),
             ]);
-            await loadNames(latest);
+            await this.#loadNames(latest);
             if (time !== shownTime) return null;
+            this.#shown = latest && { latest, time };
             const isUnknown = !site && !latest && readingsOf(id).size === 0 && !thingsInView().has(id);
             const hint = session.permissions.readWorld
                 ? 'This entity has no latest state.'
                 : 'This entity has no details that you may read.';
             const unknown = time == null ? isUnknown && hint : !latest && NOT_RECORDED;
-            patch(top, unknown ? h('p.hint', unknown) : status(latest, names, open));
+            patch(this.#warning);
+            patch(this.#top, unknown ? h('p.hint', unknown) : this.#status());
             const listed = new Set([id, ...members.flatMap(({ features }) => features.map((each) => each.id))]);
             const areAllListed = listed.size > 1 && inside?.features.every((each) => listed.has(each.id));
             patch(
-                bottom,
+                this.#bottom,
                 members.map((each) => memberList(each, open)),
                 !areAllListed && occupants(site, inside, open),
             );
             return latest;
         } catch (error) {
             if (time !== shownTime) return null;
-            if (time != null) patch(bottom);
-            patch(top, h('p.warning', `This card is not up to date. ${messageOf(error)}`));
+            if (time != null) patch(this.#bottom);
+            patch(this.#warning, `This card is not up to date. ${messageOf(error)}`);
+            patch(this.#top, this.#status());
             return null;
         } finally {
             if (time === shownTime) {
-                patch(when, time != null && `At ${zonedClock(time)}. Ages count from then.`);
-                patch(topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
+                patch(this.#when, time != null && `At ${zonedClock(time)}. Ages count from then.`);
+                patch(this.#topics, [...readingsOf(id)].sort(([a], [b]) => (a < b ? -1 : 1)).map(readingSection));
             }
         }
     }
 
-    async function refreshEvents() {
-        if (!session.permissions.readHistory) return;
-        const { value, error } = await settled(fetchEvents({ entity: id, limit: MAX_EVENTS }));
-        events = (value?.events ?? events).filter(hasHappened);
+    async refreshEvents() {
+        const [id, { signal }] = [this.#id, this.#closing];
+        const alarms = this.#shown?.latest.properties.alarms?.slice(0, MAX_INSIDE) ?? [];
+        const [{ value, error }, causes] = await Promise.all([
+            settled(
+                session.permissions.readHistory ? fetchEvents({ entity: id, limit: MAX_EVENTS }, signal) : undefined,
+            ),
+            settled(this.#causes.load(alarms, signal)),
+        ]);
+        if (alarms.length > 0 && !causes.error && this.#shown?.time === shownTime) patch(this.#top, this.#status());
+        this.#events = (value?.events ?? this.#events).filter(hasHappened);
         /** @param {TrackerEvent} event */
         const row = (event) =>
             eventRow(
                 event,
-                () => open(event.entity === id ? (event.geofence ?? id) : event.entity),
+                () => this.#open(event.entity === id ? (event.geofence ?? id) : event.entity),
                 testedBy(event.rule),
             );
         patch(
-            eventList,
-            events.length > 0 && [
-                h('h3', 'Recent events', error && ' (not up to date)'),
-                h('div.list', events.map(row)),
-            ],
+            this.eventList,
+            this.#events.length > 0 && [h('h3', 'Recent events'), h('div.list', this.#events.map(row))],
+            error && h('p.warning', `Cannot read the events: ${error.message}`),
         );
     }
 
-    return { element: h('div.stack.activity', when, top, topics, bottom), eventList, reset, refresh, refreshEvents };
+    #status() {
+        const latest = this.#shown?.time === shownTime ? this.#shown.latest : null;
+        return status(latest, this.#names, this.#causes, this.#open);
+    }
+
+    /**
+     * Fetches the names of a few more of the geofences that the card lists, of which the state has only the ids.
+     *
+     * @param {StateFeature | null} latest
+     */
+    async #loadNames(latest) {
+        if (!session.permissions.readWorld) return;
+        const ids = latest?.properties.geofences?.slice(0, MAX_INSIDE).map(({ geofence }) => geofence) ?? [];
+        for (const id of [...new Set(ids)].filter((each) => !this.#names.has(each)).slice(0, NAMES_PER_REFRESH)) {
+            const { value, error } = await settled(get(entityPath(id), null, this.#closing.signal));
+            if (error && !statusOf(error)) throw error;
+            this.#names.set(id, value?.name);
+        }
+    }
 }

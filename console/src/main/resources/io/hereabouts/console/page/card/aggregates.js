@@ -1,6 +1,6 @@
 // The parts of a place's card that concern aggregates: the members, and the form that creates the rule.
 
-import { documentOf, queryString, request, session } from '../common/api.js';
+import { documentOf, queryString, read, session } from '../common/api.js';
 import { h } from '../common/dom.js';
 import { fieldSummary } from '../common/overview.js';
 import { aggregateOf, readingsOf, stateValues } from '../common/readings.js';
@@ -35,8 +35,9 @@ export function addAggregate({ categories: [category], geometry }) {
  * the user may read the rules.
  *
  * @param {string} id
+ * @param {AbortSignal} signal
  */
-export function loadMembers(id) {
+export function loadMembers(id, signal) {
     const lists = [...readingsOf(id).keys()].flatMap((topic) => {
         const rule = findRule(book.rules, { key: 'aggregates', name: aggregateOf(topic) ?? '' });
         const { readState, readWorld } = session.permissions;
@@ -51,7 +52,7 @@ export function loadMembers(id) {
         lists.map(async ({ name, keys }) => {
             const descriptor = JSON.parse(JSON.stringify(keys.members), withId);
             const query = queryString({ limit: MAX_MEMBERS, ...atParameter(shownTime) });
-            const answer = await documentOf(await request('POST', `state?${query}`, descriptor));
+            const answer = await documentOf(await read('POST', `state?${query}`, descriptor, signal));
             return { name, .../** @type {Answer<'get', 'state'>} */ (answer) };
         }),
     );

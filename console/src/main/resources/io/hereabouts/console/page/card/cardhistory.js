@@ -9,7 +9,7 @@ import { formatRange } from '../history/range.js';
 import { measuresOf } from '../history/series.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
 import { replace, update, watch } from '../common/state.js';
-import { newestFixTime } from '../map/things.js';
+import { newestFixTime } from '../map/nowthings.js';
 import { now, shownTime } from '../common/time.js';
 import { seek } from '../now/timeline.js';
 import { trackSection } from '../history/track.js';

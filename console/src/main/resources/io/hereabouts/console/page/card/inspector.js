@@ -1,20 +1,24 @@
 // The card: a panel on the map with the details of the chosen entity or position. The entity id is part of the URL, so
 // the browser's Back button closes the card.
 
-import { activity, stateOf } from './activity.js';
+import { Activity } from './activity.js';
 import { alertsOf } from './alerts.js';
-import { getEntity, latest, pollShown, session, statusOf } from '../common/api.js';
+import { getEntity, latest, pollShown, RETRY_MILLIS, session, settled, statusOf } from '../common/api.js';
 import { showHistory } from './cardhistory.js';
 import { choices, choose } from '../map/choices.js';
-import { $, closer, fill, focused, h, pairs } from '../common/dom.js';
+import { $, closer, fill, focused, h, pairs, patch } from '../common/dom.js';
 import { editButton } from '../world/drawing.js';
+import { followButton, follower } from './follow.js';
 import { forgetButton } from './forget.js';
-import { entitiesAt, fit, geoJson, lonLat, map, mapZoom, overlay } from '../map/map.js';
+import { fixOf, stateOf } from './latest.js';
+import { entitiesAt, fit, geoJson, isInView, keepInSight, lonLat, map, mapZoom, overlay } from '../map/map.js';
+import { isOnCrowd, stackAt } from '../map/markers.js';
 import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, timeShown, worldChanged } from '../common/signals.js';
 import { standingHere } from './standing.js';
 import { state, update, watch } from '../common/state.js';
-import { isOnCrowd, MOVE_MILLIS, stackAt, thingsInView } from '../map/things.js';
+import { MOVE_MILLIS, thingsInView } from '../map/things.js';
+import { shownTime } from '../common/time.js';
 import { required } from '../common/values.js';
 
 /** @import { Entity, GeoJson, StateFeature } from '#api' */
@@ -35,49 +39,73 @@ import { required } from '../common/values.js';
 
 const highlight = overlay(2);
 
-/**
- * The open entity card, or null if no entity card is open.
- *
- * @type {{id: string, entity: Entity | null, known: StateFeature | null, follow: HTMLButtonElement}
- *     & ReturnType<typeof activity> | null}
- */
-let card = null;
+/** A card that takes longer than this to load is announced, because the previous card would seem to be the answer. */
+const SLOW_MILLIS = 1000;
 
 /**
- * The element that had the focus before the card opened, such as a row of the list.
- *
- * @type {HTMLElement | null}
+ * @typedef {object} EntityCard
+ * @property {string} id
+ * @property {Entity | null} entity
+ * @property {StateFeature | null} known
+ * @property {HTMLButtonElement} follow
+ * @property {Activity} activity
  */
-let opener = null;
 
-/**
- * @param {string} title
- * @param {...Child} content
- */
-function open(title, ...content) {
-    if (!$('inspector').contains(document.activeElement)) opener = focused();
-    fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
-    // A frame must not take the focus from the page around it.
-    if (!session.embedded || document.hasFocus()) $('inspector').focus({ preventScroll: true });
-    // On a phone, the card is directly below the map, so scrolling to the top brings it into view.
-    $('workspace').scrollTop = 0;
-}
-
-function clear() {
-    // The focus returns to the element that opened the card, or to the map if that element is now removed or hidden.
-    for (const next of [opener, $('map')])
-        if ($('inspector').contains(document.activeElement)) next?.focus({ preventScroll: true });
+class Panel {
+    /**
+     * The open entity card, or null if no entity card is open.
+     *
+     * @type {EntityCard | null}
+     */
     card = null;
-    show(null);
-    showHistory(null);
-    fill($('inspector'));
-    highlight([]);
+
+    /** The entity id of the most recent call to `show`, or an empty string. */
+    requested = '';
+
+    /**
+     * The element that had the focus before the card opened, such as a row of the list.
+     *
+     * @type {HTMLElement | null}
+     */
+    #opener = null;
+
+    /** @param {EntityCard | null} card */
+    setCard(card) {
+        this.card?.activity.close();
+        this.card = card;
+    }
+
+    /**
+     * @param {string} title
+     * @param {...Child} content
+     */
+    open(title, ...content) {
+        if (!$('inspector').contains(document.activeElement)) this.#opener = focused();
+        fill($('inspector'), h('div.row', h('h2', title), closer('Close', close)), content);
+        // A frame must not take the focus from the page around it.
+        if (!session.embedded || document.hasFocus()) $('inspector').focus({ preventScroll: true });
+        // On a phone, the card is directly below the map, so scrolling to the top brings it into view.
+        $('workspace').scrollTop = 0;
+    }
+
+    clear() {
+        // The focus returns to the element that opened the card, or to the map if that element is removed or hidden.
+        for (const next of [this.#opener, $('map')])
+            if ($('inspector').contains(document.activeElement)) next?.focus({ preventScroll: true });
+        this.setCard(null);
+        show(null);
+        showHistory(null);
+        fill($('inspector'));
+        highlight([]);
+    }
 }
+
+const panel = new Panel();
 
 function close() {
-    clear();
+    panel.clear();
     // The chart of the Subscribe view uses the time range too.
-    update({ entity: '', range: state.view === 'subscribe' ? state.range : '' });
+    update({ entity: '', follow: follower.withCard(''), range: state.view === 'subscribe' ? state.range : '' });
 }
 
 /**
@@ -96,21 +124,6 @@ async function entityOf(id, known, signal) {
     });
 }
 
-/**
- * Returns the map coordinates of an entity's last fix, from the subscription's marker or else from its latest state
- * (`known`). Returns null if the entity has no fix.
- *
- * @param {string | undefined} id
- * @param {StateFeature | null} known
- */
-function fixOf(id, known) {
-    const thing = id ? thingsInView().get(id) : null;
-    if (state.view === 'subscribe' && thing?.isVehicle) return thing.to;
-    return known?.properties.fixTime && known.geometry?.type === 'Point'
-        ? ol.proj.fromLonLat(known.geometry.coordinates)
-        : null;
-}
-
 /** @param {Geometry | null | undefined} geometry */
 function mark(geometry) {
     highlight(geometry ? [new ol.Feature({ geometry, colour: 'text', dashed: true, hollow: true })] : []);
@@ -125,19 +138,13 @@ function reveal(geometry) {
     fit(geometry.getExtent(), geometry instanceof ol.geom.Point && mapZoom() >= 15 ? mapZoom() : undefined);
 }
 
-/** @param {string} id */
-function followButton(id) {
-    const onclick = () => update({ follow: state.follow === id ? '' : id });
-    return h('button', { ariaPressed: state.follow === id, hidden: true, onclick }, 'Follow');
-}
-
 /**
  * @param {AbortSignal} signal
  * @param {Chosen} chosen
  */
 async function render(signal, { id, at, zoom, entities = [] }) {
     // If the latest state is unavailable, the card still shows the world model's data, and reports the failure later.
-    const known = id ? await stateOf(id).catch(() => null) : null;
+    const known = id ? await stateOf(id, signal).catch(() => null) : null;
     const entity = await entityOf(id, known, signal);
     if (signal.aborted) return;
     const fix = fixOf(id, known);
@@ -147,20 +154,23 @@ async function render(signal, { id, at, zoom, entities = [] }) {
     mark(fix ? null : geometry);
     /** @param {string} other */
     const openOther = (other) => inspect({ id: other, zoom: true });
-    card = id ? { id, entity, known, follow: followButton(id), ...activity(id, entity, openOther) } : null;
+    const card = id
+        ? { id, entity, known, follow: followButton(id), activity: new Activity(id, entity, openOther) }
+        : null;
+    panel.setCard(card);
     const name = entity?.name;
     const area = entity?.geometry?.type.endsWith('Polygon') ? entity.id : undefined;
     const alerts = alertsOf(entity);
     const description = [alerts?.list, pairs(Object.entries(entity?.properties ?? {}))];
     const past = [
         showHistory(id ? { id, entity, latest: () => card?.known ?? null, open: openOther } : null, zoom),
-        card?.eventList,
+        card?.activity.eventList,
     ];
     const others = [
         ...entities.filter((each) => each.id !== id),
         ...(id && at ? [{ id: undefined, name: 'This place', category: at.join(', ') }] : []),
     ];
-    open(
+    panel.open(
         name ?? id ?? required(at).join(', '),
         name && h('p.hint.code', id),
         h(
@@ -168,7 +178,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             entity?.categories.map((category) => h('span.chip', category)),
         ),
         h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.buttons),
-        card?.element,
+        card?.activity.element,
         known ? [past, description] : [description, past],
         at && standingHere(at, area),
         area && sender(area),
@@ -182,19 +192,39 @@ async function render(signal, { id, at, zoom, entities = [] }) {
             ),
     );
     if (zoom && geometry) reveal(geometry);
+    else if (id && geometry instanceof ol.geom.Point && isInView(geometry.getCoordinates()))
+        keepInSight(geometry.getCoordinates());
     refresh();
     refreshEvents();
 }
 
-/** The entity id of the most recent call to `show`, or an empty string. */
-let requested = '';
+/**
+ * Opens a card, and goes on trying while the console does not answer.
+ *
+ * @param {AbortSignal} signal
+ * @param {Chosen} chosen
+ */
+async function renderWithRetries(signal, chosen) {
+    const failure = h('p.error', { role: 'alert' });
+    const announce = () => signal.aborted || failure.isConnected || panel.open('Loading…', failure);
+    while (!signal.aborted) {
+        const timer = setTimeout(announce, SLOW_MILLIS);
+        const { error } = await settled(render(signal, chosen));
+        clearTimeout(timer);
+        if (!error) return;
+        if ((statusOf(error) ?? 500) < 500) throw error;
+        announce();
+        patch(failure, `${error.message} Trying again…`);
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+    }
+}
 
 /** Runs an asynchronous task that opens a card. It aborts the previous task, so that the user's last choice wins. */
 const load = latest(
     0,
     /** @param {(signal: AbortSignal) => unknown} task */
     async (signal, task) => task(signal),
-    (error) => open('Cannot show it', h('p.error', error.message)),
+    (error) => panel.open('Cannot show it', h('p.error', error.message)),
 );
 
 /**
@@ -203,8 +233,8 @@ const load = latest(
  * @param {Chosen | null} chosen
  */
 function show(chosen) {
-    requested = chosen?.id ?? '';
-    load((signal) => chosen && render(signal, chosen));
+    panel.requested = chosen?.id ?? '';
+    load((signal) => chosen && renderWithRetries(signal, chosen));
 }
 
 /**
@@ -214,8 +244,9 @@ function show(chosen) {
  */
 export function inspect(chosen) {
     show(chosen);
+    const entity = panel.requested;
     // The map could not show another entity while it follows a vehicle.
-    update({ entity: requested, follow: chosen.zoom && requested !== state.follow ? '' : state.follow });
+    update({ entity, follow: chosen.zoom && entity !== state.follow ? '' : follower.withCard(entity) });
 }
 
 /**
@@ -229,38 +260,26 @@ export const searchResult = (id, name, hint) =>
     h('button.item.named', { onclick: () => inspect({ id, zoom: true }) }, name ?? id, h('span.hint', hint));
 
 const refresh = pollShown(MOVE_MILLIS, async () => {
-    const refreshed = card;
-    if (!refreshed?.element.isConnected) return;
-    const known = await refreshed.refresh();
-    refreshed.known = known ?? refreshed.known;
-    const fix = fixOf(refreshed.id, known);
-    if (card !== refreshed || !fix) return;
+    const { card } = panel;
+    if (!card?.activity.element.isConnected) return;
+    const known = await card.activity.refresh();
+    card.known = known ?? card.known;
+    // The past is polled seldom, and the causes of alarms come with the events.
+    if (shownTime != null && known?.properties.alarms?.length) refreshEvents();
+    const fix = fixOf(card.id, known);
+    if (card !== panel.card || !fix) return;
     card.follow.hidden = false;
     movePublisher($('inspector'), lonLat(fix));
     mark(thingsInView().has(card.id) ? null : new ol.geom.Point(fix));
 });
 
-const refreshEvents = pollShown(MOVE_MILLIS, () => card?.element.isConnected && card.refreshEvents());
+const refreshEvents = pollShown(
+    MOVE_MILLIS,
+    () => panel.card?.activity.element.isConnected && panel.card.activity.refreshEvents(),
+);
 
-/** The zoom level for a link that follows a vehicle and does not position the map. */
-const FOLLOW_ZOOM = 16;
-let mayZoom = !state.map && state.follow !== '';
-
-// Following needs no open card, so that an embedded map can show only the vehicle.
-const follow = pollShown(MOVE_MILLIS, async () => {
-    const id = state.follow;
-    if (!id || $('workspace').hidden) return;
-    const center = fixOf(id, await stateOf(id).catch(() => null));
-    if (!center || id !== state.follow) return;
-    if (mayZoom) map.getView().animate({ center, zoom: FOLLOW_ZOOM, duration: 0 });
-    else map.getView().animate({ center, duration: MOVE_MILLIS, easing: ol.easing.linear });
-    mayZoom = false;
-});
-
-map.on('pointerdrag', () => update({ follow: '' }));
 watch(['follow'], () => {
-    if (card) card.follow.ariaPressed = String(card.id === state.follow);
-    follow();
+    if (panel.card) panel.card.follow.ariaPressed = String(panel.card.id === state.follow);
 });
 
 /**
@@ -280,10 +299,10 @@ async function inspectAt(signal, pixel, at, stack) {
 
 // An import or another user may have changed or deleted the entity of the open card.
 worldChanged.listen(async () => {
-    const checked = card;
+    const checked = panel.card;
     if (!checked?.entity) return;
     const entity = await entityOf(checked.id).catch(() => checked.entity);
-    const isOpen = card === checked && requested === card.id && card.element.isConnected;
+    const isOpen = panel.card === checked && panel.requested === checked.id && checked.activity.element.isConnected;
     if (isOpen && JSON.stringify(entity) !== JSON.stringify(checked.entity)) show({ id: checked.id });
 });
 
@@ -294,15 +313,16 @@ mapClicked.listen(({ pixel, at }) => {
     else load((signal) => inspectAt(signal, pixel, at, stack));
 });
 timeShown.listen((isSwitch) => {
-    if (isSwitch) card?.reset();
+    const { card } = panel;
+    if (isSwitch) card?.activity.reset();
     // Only a vehicle can be followed, and its mark is at the position of another time.
     if (card && !card.follow.hidden) mark(null);
 });
 editStarted.listen(close);
 addEventListener('keydown', ({ key }) => key === 'Escape' && close());
-watch(['view'], () => state.entity || clear());
+watch(['view'], () => state.entity || panel.clear());
 watch(['entity'], () => {
-    if (state.entity === requested) return;
+    if (state.entity === panel.requested) return;
     if (state.entity) show({ id: state.entity, zoom: !state.map });
-    else clear();
+    else panel.clear();
 });

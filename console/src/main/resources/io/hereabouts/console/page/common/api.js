@@ -64,13 +64,38 @@ export async function request(method, path, body, signal, headers) {
             ? { body, headers }
             : { body: JSON.stringify(body), headers: { ...headers, 'Content-Type': 'application/json' } };
     const response = await fetch(`api/${path}`, { method, signal, ...json }).catch(() => {
-        throw new Error('The console does not answer. Check that it is running.');
+        throw new Error(NO_ANSWER);
     });
     if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
     if (response.status === 401 && path !== 'session') await reloadIfLoggedOut();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
     throw new ApiError(response.status, problem);
+}
+
+const NO_ANSWER = 'The console does not answer. Check your network, and that it is running.';
+
+/** Without a timeout, a request could hang forever, for example when a phone changes networks. */
+const TIMEOUT_MILLIS = 20_000;
+
+/** A query of the history can wait for others, and then has a timeout of its own, whose error gives better advice. */
+const HISTORY_TIMEOUT_MILLIS = 60_000;
+
+/**
+ * Sends a request that changes nothing, and returns the response when its whole body has arrived. It fails as `request`
+ * does, and also if the body is cut off or takes too long.
+ *
+ * @param {'GET' | 'POST'} method
+ * @param {string} path
+ * @param {unknown} [body]
+ * @param {AbortSignal | null} [signal]
+ * @param {Record<string, string>} [headers]
+ */
+export async function read(method, path, body, signal, headers) {
+    const timeout = AbortSignal.timeout(path.startsWith('history/') ? HISTORY_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
+    const response = await request(method, path, body, signal ? AbortSignal.any([signal, timeout]) : timeout, headers);
+    const bytes = await response.arrayBuffer().catch(() => Promise.reject(new Error(NO_ANSWER)));
+    return new Response(bytes.byteLength ? bytes : null, response);
 }
 
 /** @param {Response} response */
@@ -93,7 +118,7 @@ export function queryString(query) {
  * @param {AbortSignal} [signal]
  */
 export async function get(path, query, signal) {
-    const response = await request('GET', query ? `${path}?${queryString(query)}` : path, undefined, signal);
+    const response = await read('GET', query ? `${path}?${queryString(query)}` : path, undefined, signal);
     return /** @type {Answer<'get', P>} */ (await documentOf(response));
 }
 
@@ -124,16 +149,24 @@ export const entityPath = (id) => `entities/${encodeURIComponent(id)}`;
 export const getEntity = async (id, signal) => /** @type {Entity} */ (await get(entityPath(id), null, signal));
 
 /**
- * Starts a subscription, and yields each line of the newline-delimited JSON response as a parsed object.
+ * Starts a subscription, and yields each line of the newline-delimited JSON response as a parsed object. The
+ * console sends a line every second, so a stream that stays silent counts as broken.
  *
  * @param {RequestBody<'live'>} subscription
  * @param {AbortSignal} signal
  */
 export async function* liveLines(subscription, signal) {
-    const { body } = await request('POST', 'live', subscription, signal);
+    const silence = new AbortController();
+    /** @type {<T>(step: Promise<T>) => Promise<T>} */
+    const inTime = (step) => {
+        const timer = setTimeout(() => silence.abort(), TIMEOUT_MILLIS);
+        return step.finally(() => clearTimeout(timer));
+    };
+    const { body } = await inTime(request('POST', 'live', subscription, AbortSignal.any([signal, silence.signal])));
     const reader = required(body).pipeThrough(new TextDecoderStream()).getReader();
+    const next = () => inTime(reader.read()).catch(() => Promise.reject(new Error(NO_ANSWER)));
     let rest = '';
-    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    for (let chunk = await next(); !chunk.done; chunk = await next()) {
         const lines = (rest + chunk.value).split('\n');
         rest = lines.pop() ?? '';
         for (const line of lines) yield /** @type {LiveLine} */ (parseForeign(line));
@@ -176,9 +209,13 @@ export function latest(millis, task, failed) {
     };
 }
 
+/** The pause before a request that got no answer is sent again. */
+export const RETRY_MILLIS = 3000;
+
 /**
  * Runs the task now, and then every `millis` while the page is visible. After a slow run, the pause is twice as long as
- * that run, so that the page cannot keep the server busy. Returns a function that runs the task as soon as possible.
+ * that run, so that the page cannot keep the server busy. A run that has timed out says nothing about the server's load.
+ * Returns a function that runs the task as soon as possible.
  *
  * @param {number | (() => number)} millis
  * @param {() => unknown} task
@@ -201,7 +238,8 @@ export function poll(millis, task, { whileHidden = false } = {}) {
             const took = performance.now() - begin;
             isRunning = false;
             const interval = typeof millis === 'number' ? millis : millis();
-            timer = setTimeout(run, isWanted ? 0 : Math.max(interval - took, 2 * took));
+            const pause = took >= TIMEOUT_MILLIS ? RETRY_MILLIS : Math.max(interval - took, 2 * took);
+            timer = setTimeout(run, isWanted ? 0 : pause);
         }
     }
     document.addEventListener('visibilitychange', run);

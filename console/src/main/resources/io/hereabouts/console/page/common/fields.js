@@ -4,7 +4,7 @@ import { timeOfField } from './time.js';
 
 /** @import { Field } from './readings.js' */
 
-/** @typedef {number | string} MapValue a value that can color the map */
+/** @typedef {number | string | boolean} MapValue a value that can color the map */
 
 /** A text field can color the map if it has at most this many values. The server sends one more as a sample. */
 export const MAX_TEXTS = 8;
@@ -42,26 +42,28 @@ const isShortText = (/** @type {string} */ text) => text.length <= MAX_TEXT_LENG
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
 /**
- * Returns a quoted number as that number, and any other value unchanged.
+ * Returns a quoted number as that number, a boolean as 0 or 1, and any other value unchanged.
  *
  * @param {MapValue} value
  */
 export const unquoted = (value) =>
-    typeof value === 'string' && DECIMAL.test(value.trim()) && Number.isFinite(Number(value)) ? Number(value) : value;
+    typeof value === 'string' && !(DECIMAL.test(value.trim()) && Number.isFinite(Number(value)))
+        ? value
+        : Number(value);
 
 /**
- * Returns whether the values of a field are a few names, such as the bus lines `7` and `M41`. The quoted numbers among
- * them then stay texts, so that each name gets a color.
+ * Returns whether the values of a field are a few names, such as the bus lines `7` and `M41`, or `true` and `false`.
+ * The quoted numbers among them then stay texts, so that each name gets a color.
  *
  * @param {MapValue[]} values
  */
 export const areNames = (values) =>
-    values.every((value) => typeof value === 'string') &&
-    values.some((value) => typeof unquoted(value) === 'string') &&
+    values.every((value) => typeof value !== 'number') &&
+    values.some((value) => typeof value === 'boolean' || typeof unquoted(value) === 'string') &&
     new Set(values).size <= MAX_TEXTS;
 
 /**
- * Returns the numbers and the short texts among the fields, by their paths. Booleans become 0 and 1.
+ * Returns the numbers, the booleans and the short texts among the fields, by their paths.
  *
  * @param {Field[]} fields
  */
@@ -69,7 +71,8 @@ export function mapValuesOf(fields) {
     /** @type {Map<string, MapValue>} */
     const values = new Map();
     for (const [path, value] of fields) {
-        if (typeof value === 'boolean' || Number.isFinite(value)) values.set(path, Number(value));
+        if (typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value)))
+            values.set(path, value);
         else if (typeof value === 'string' && path !== 'Base64' && isShortText(value)) values.set(path, value);
     }
     return values;

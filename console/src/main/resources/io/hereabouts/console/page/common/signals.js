@@ -33,6 +33,13 @@ export const editStarted = new Signal();
 export const worldWritten = new Signal();
 
 /**
+ * The user has imported a file. The value is the categories that have got the most entities.
+ *
+ * @type {Signal<string[]>}
+ */
+export const worldImported = new Signal();
+
+/**
  * The user has clicked the map while no tool was active.
  *
  * @type {Signal<Place>}

@@ -21,6 +21,8 @@ const DEFAULTS = {
     topic: '#',
     qos: '1',
     field: '',
+    // This is `none` if the user has chosen to color by nothing. Otherwise the first aggregate sets `field`.
+    color: '',
     points: '',
     places: '',
     labels: '1',

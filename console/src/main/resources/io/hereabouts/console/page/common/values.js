@@ -43,13 +43,36 @@ export function required(value) {
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
-const NUMBER = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
+/** The formats by their number of decimals. Each shows three significant digits even if that takes more decimals. */
+const NUMBERS = Array.from(
+    { length: 9 },
+    (_, decimals) =>
+        new Intl.NumberFormat('en', {
+            maximumFractionDigits: decimals,
+            maximumSignificantDigits: 3,
+            roundingPriority: 'morePrecision',
+        }),
+);
 
-/** @param {number | null | undefined} value */
-export function number(value) {
+/**
+ * Formats a number with enough decimals to tell it from the other values of a range, as in `1.0003`.
+ *
+ * @param {number | null | undefined} value
+ * @param {{min: number, max: number} | null} range
+ */
+export function numberIn(value, range) {
     if (value == null) return '–';
-    return Math.abs(value) < 1e21 ? NUMBER.format(value) : value.toPrecision(3);
+    if (value !== 0 && !(Math.abs(value) >= 1e-6 && Math.abs(value) < 1e21)) return value.toPrecision(3);
+    const needed = range && range.max > range.min ? 1 - Math.floor(Math.log10(range.max - range.min)) : 0;
+    return NUMBERS[Math.min(Math.max(2, needed), NUMBERS.length - 1)].format(value);
 }
+
+/**
+ * Formats a number with two decimals, or with more if it is small, as in `0.0031`.
+ *
+ * @param {number | null | undefined} value
+ */
+export const number = (value) => numberIn(value, null);
 
 /**
  * @param {number | undefined} value

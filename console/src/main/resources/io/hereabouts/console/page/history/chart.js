@@ -10,7 +10,7 @@ import { state } from '../common/state.js';
 import { colour, faded, scheme } from '../map/styles.js';
 import { duration, now, shortClock, tickLabel } from '../common/time.js';
 import uPlot from '../uplot/uplot.js';
-import { number, required } from '../common/values.js';
+import { number, numberIn, required } from '../common/values.js';
 
 /** @import { Series } from '#api' */
 /** @import { Range } from './range.js' */
@@ -170,11 +170,13 @@ export function fieldChart(changed, clicked) {
         if (!series.length) return patch(caption, typed.hidden || typed.value ? 'no values recorded' : 'type its name');
         const step = isPointedAt() ? series.filter((each) => Date.parse(each.time) <= (time ?? NaN)).at(-1) : undefined;
         const { mean, min, max, sum } = totalOf(step ? [step] : series);
+        const range = totalOf(series);
+        const text = (/** @type {number} */ value) => numberIn(value, range);
         const at = step && ` at ${shortClock(step.time, shownRange)}`;
         if (shownKind === 'counter')
             patch(caption, 'increase ', h('b', number(sum)), at ?? `, drawn per ${duration(stepSeconds)}`);
-        else if (step) patch(caption, min < max && 'mean ', h('b', number(mean)), at);
-        else patch(caption, 'mean ', h('b', number(mean)), `, ${number(min)} to ${number(max)}`);
+        else if (step) patch(caption, min < max && 'mean ', h('b', text(mean)), at);
+        else patch(caption, 'mean ', h('b', text(mean)), `, ${text(min)} to ${text(max)}`);
     }
 
     /** @param {number | null} time the time of the vertical line, or null for no line */

@@ -1,6 +1,6 @@
 // Chooses the fields that a chart offers, asks `api/history/series`, and prepares the answers for drawing.
 
-import { ApiError, queryString, request } from '../common/api.js';
+import { ApiError, queryString, read, request } from '../common/api.js';
 import { rangeQuery } from './range.js';
 import { mapValuesOf, rankOf, unquoted } from '../common/fields.js';
 import { fieldsOf } from '../common/readings.js';
@@ -56,6 +56,7 @@ export function measuresOf(payloads, byTopic) {
 
 /**
  * Requests a series whose steps follow the browser's clock, or UTC if the server does not know the browser's time zone.
+ * A download, which has a `format`, may take as long as it needs.
  *
  * @param {Source} source
  * @param {Range} range
@@ -66,7 +67,12 @@ export function askForSeries({ descriptor, ...entity }, range, parameters, signa
     /** @param {string} timeZone */
     function ask(timeZone) {
         const query = queryString({ ...entity, ...rangeQuery(range), ...parameters, timeZone });
-        return request(descriptor ? 'POST' : 'GET', `history/series?${query}`, descriptor, signal);
+        return ('format' in parameters ? request : read)(
+            descriptor ? 'POST' : 'GET',
+            `history/series?${query}`,
+            descriptor,
+            signal,
+        );
     }
     return ask(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
         if (error instanceof ApiError && error.field === 'timeZone') return ask('UTC');

@@ -4,7 +4,7 @@ import { queryString, request } from '../common/api.js';
 import { button, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
 import { fetchLength, fetchTrack, indexAt, linesOf, trackPath } from './fixes.js';
-import { coveredWidth, map, mapSize, overlay } from '../map/map.js';
+import { fit, keepInSight, overlay } from '../map/map.js';
 import { rangeQuery } from './range.js';
 import { timeShown } from '../common/signals.js';
 import { clock, shortClock, shownTime } from '../common/time.js';
@@ -54,18 +54,13 @@ export function trackSection(clicked) {
      */
     function keepInView(time) {
         if (!fixes.length) return;
-        const coordinate = ol.proj.fromLonLat(fixes[indexAt(fixes, time)].position);
-        const [left, [width, height]] = [coveredWidth(), mapSize()];
-        const free = [left + 16, 16, width - 16, height - 16];
-        if (!ol.extent.containsCoordinate(free, map.getPixelFromCoordinate(coordinate)))
-            map.getView().centerOn(coordinate, [width, height], [(left + width) / 2, height / 2]);
+        keepInSight(ol.proj.fromLonLat(fixes[indexAt(fixes, time)].position));
     }
 
-    /** Moves the map so that the whole track is beside the card. */
+    /** Moves the map so that the whole track is in its free area. */
     function reveal() {
         if (!fixes.length) return;
-        const extent = geometryOf(linesOf(fixes).lines).getExtent();
-        map.getView().fit(extent, { padding: [64, 56, 40, coveredWidth() + 40], maxZoom: 17 });
+        fit(geometryOf(linesOf(fixes).lines).getExtent());
     }
 
     /**

@@ -7,7 +7,8 @@ import { eventBadge, eventsOf, exitedIn, withoutLateEvents } from '../common/eve
 import { fit } from '../map/map.js';
 import { record } from '../common/readings.js';
 import { state, subscription, update, userProperties, watch } from '../common/state.js';
-import { place, repaint, things } from '../map/things.js';
+import { repaint } from '../map/markers.js';
+import { place, things } from '../map/things.js';
 import { clock } from '../common/time.js';
 import { count } from '../common/values.js';
 

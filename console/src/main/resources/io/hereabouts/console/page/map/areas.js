@@ -16,7 +16,6 @@ import { count, required } from '../common/values.js';
 const { Fill, Stroke, Style, Text } = ol.style;
 
 const POLL_MILLIS = 3000;
-const TIMEOUT_MILLIS = 20_000;
 const MAX_DRAWN = 500;
 const CIRCLE_VERTICES = 64;
 const FONT = '600 12px Inter, system-ui, sans-serif';
@@ -111,7 +110,7 @@ async function load() {
     if (!isWanted()) return draw([]);
     const bbox = bboxParameter(ol.proj.transformExtent(map.getView().calculateExtent(), 'EPSG:3857', 'EPSG:4326'));
     const query = { bbox, limit: MAX_DRAWN };
-    const { value, error } = await settled(get('retained', query, AbortSignal.timeout(TIMEOUT_MILLIS)));
+    const { value, error } = await settled(get('retained', query));
     if (!isWanted()) return draw([]);
     if (value) {
         const some = count(value.messages.length, 'standing message');

@@ -1,6 +1,7 @@
 // The map style of the world model. Its colors are pale, because it is the background for vehicles and sensors.
 
-import { colourIndex, kindOf, POINT, SITE } from './kinds.js';
+import { colourIndex, kindOf, POINT, siteKind } from './kinds.js';
+import { Prominence } from './prominence.js';
 import { cached, colour, dimension, faded, scheme } from './styles.js';
 import { required } from '../common/values.js';
 
@@ -33,28 +34,12 @@ const labelLevel = (name) => 100 + LABEL_PRIORITY.indexOf(name);
  */
 const MIN_NAMED_SIZE = { site: 10, district: 55, green: 50, wood: 50, water: 50, paved: 55, boundary: 280 };
 
-/** If at most this many top-level categories are shown, all their entities are drawn at every zoom level. */
-const FEW_CATEGORIES = 3;
-let showsFew = false;
-
-/** If the world model also has at most this many entities, its sites have their names at every zoom level. */
-const FEW_ENTITIES = 500;
-let namesSites = false;
-
-/**
- * Sets the top-level categories that the map shows. If there are only a few, such as only shops, they appear at every
- * zoom level.
- *
- * @param {string[]} names
- * @param {number} entities the size of the world model
- */
-export function setShownCategories(names, entities) {
-    showsFew = names.length <= FEW_CATEGORIES;
-    namesSites = showsFew && entities <= FEW_ENTITIES;
-}
+export const prominence = new Prominence();
 
 /** @param {string} category */
 export const cachedKind = (category) => cached(`kind ${category}`, () => kindOf(category));
+/** @param {string} category */
+const asSite = (category) => cached(`site ${category}`, () => siteKind(category));
 
 /** @param {string} name */
 const paint = (name) => colour(`map-${name}`);
@@ -79,7 +64,8 @@ const clamp = (value, min, max) => Math.min(max, Math.max(min, value));
  * @param {string} category
  */
 export function categoryColour(category) {
-    const kind = cachedKind(category);
+    const own = cachedKind(category);
+    const kind = own.name === 'detail' && prominence.has(category) ? asSite(category) : own;
     // Most fill colors of the map are too pale for a small swatch, so a stronger color is used.
     return paint(kind.text !== 'text' ? kind.text : kind.name === 'major' ? 'major' : 'point');
 }
@@ -87,18 +73,19 @@ export function categoryColour(category) {
 /**
  * @param {Kind} kind
  * @param {number} zoom
+ * @param {boolean} isProminent
  */
-function pointStyles(kind, zoom) {
+function pointStyles(kind, zoom, isProminent) {
     /** @param {import('ol/style/Circle.js').Options} options */
     const circle = (options) => new Circle({ declutterMode: 'none', ...options });
     if (kind.name === 'site') {
-        const radius = clamp(0.6 * zoom - 5.6, showsFew ? 3.5 : 1.8, 5);
+        const radius = clamp(0.6 * zoom - 5.6, isProminent ? 3.5 : 1.8, 5);
         const color = paint(kind.colour);
         if (zoom < 15)
             return [
                 new Style({
                     zIndex: level('site'),
-                    image: circle({ radius, fill: fill(faded(color, showsFew ? 0.9 : 0.65)) }),
+                    image: circle({ radius, fill: fill(faded(color, isProminent ? 0.9 : 0.65)) }),
                 }),
             ];
         // The mode 'obstacle' keeps street labels from covering the site.
@@ -239,13 +226,18 @@ export function worldStyle(feature, resolution) {
     }
     const shape = dimension(feature);
     const isDetail = shape === 0 ? !['site', 'place'].includes(own.name) : own.name === 'detail';
-    const kind = !isDetail ? own : showsFew ? SITE : shape === 0 ? POINT : own;
-    if (zoom < kind.from && !showsFew) return undefined;
+    const isProminent = prominence.has(category);
+    const kind = !isDetail ? own : isProminent ? asSite(category) : shape === 0 ? POINT : own;
+    if (zoom < kind.from && !isProminent) return undefined;
     const tint = kind.name === 'district' ? colourIndex(feature.get('id')) : 0;
-    const styles = cached(`world ${shape} ${zoom} ${kind.name} ${kind.colour} ${tint}`, () =>
-        [pointStyles, lineStyles, areaStyles][shape](kind, zoom, tint),
+    const styles = cached(`world ${shape} ${zoom} ${kind.name} ${kind.colour} ${tint} ${isProminent}`, () =>
+        shape === 0
+            ? pointStyles(kind, zoom, isProminent)
+            : shape === 1
+              ? lineStyles(kind, zoom)
+              : areaStyles(kind, zoom, tint),
     );
-    const isNamed = zoom >= kind.named || (namesSites && kind.name === 'site');
+    const isNamed = zoom >= kind.named || (prominence.namesSites && kind.name === 'site');
     if (shape === 2 || !isNamed || !feature.get('name')) return styles;
     return [...styles, label(feature, kind, shape === 1 ? 'line' : 'point')];
 }

@@ -52,6 +52,9 @@ export function setCategories(counts) {
 /** Returns the categories that the user has hidden. Their subcategories are hidden too. */
 export const hidden = () => state.hide.split('\n').filter(Boolean);
 
+/** @param {string} name */
+export const isHidden = (name) => hidden().some((each) => isWithin(name, each));
+
 /**
  * Returns the categories that together cover all of `parent` except its subcategory `name`.
  *

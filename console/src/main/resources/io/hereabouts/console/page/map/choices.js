@@ -57,7 +57,7 @@ export function choose(entities, chosen) {
     if (entities.length === 1) chosen(entities[0].id);
     if (entities.length <= 1) return;
     // The question uses the same panel as an entity's card, so that card is closed.
-    update({ entity: '' });
+    update({ entity: '', follow: '' });
     fill($('inspector'), h('div.row', h('h2', 'Which one?'), closer('Close', close)), choices(entities, done));
     $('inspector').focus({ preventScroll: true });
     // On a phone, the panel is directly below the map, so scrolling to the top brings it into view.

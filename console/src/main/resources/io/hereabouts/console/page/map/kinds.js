@@ -61,13 +61,6 @@ const KINDS = {
 const DISTRICT = /(^|[-_ ])(zone|district|borough|ward|neighbou?rhood)s?$/i;
 
 /**
- * The style of a category that is not in KINDS. Such categories are the user's own, such as depots, so they stand out.
- *
- * @type {Kind}
- */
-export const SITE = { name: 'site', colour: 'site-2', text: 'site-2', from: 0, width: 3, named: 16 };
-
-/**
  * The common style of points in the categories of KINDS. OpenStreetMap has points in most categories, such as the
  * entrance of a car park.
  *
@@ -83,6 +76,18 @@ export const POINT = { name: 'detail', colour: 'point', text: 'text', from: 17, 
 export const colourIndex = (text) =>
     [...text].reduce((sum, letter) => sum + (letter.codePointAt(0) ?? 0), 0) % SITE_COLOURS;
 
+/**
+ * Returns the style of a category that is not in KINDS. Such categories are the user's own, such as depots, so they
+ * stand out.
+ *
+ * @param {string} category
+ * @returns {Kind}
+ */
+export function siteKind(category) {
+    const colour = `site-${colourIndex(category.split('/').slice(0, 2).join(''))}`;
+    return { name: 'site', colour, text: colour, from: 0, width: 3, named: 16 };
+}
+
 /** @param {string[]} levels */
 const findKind = (levels) =>
     Object.keys(KINDS).find((name) => KINDS[name].words.split(/\s+/).some((word) => levels.includes(word)));
@@ -94,7 +99,5 @@ const findKind = (levels) =>
 export function kindOf(category) {
     const levels = category.split('/').map((level) => (DISTRICT.test(level) ? 'district' : level));
     const name = findKind([levels[0]]) && findKind(levels);
-    const own = `site-${colourIndex(levels.slice(0, 2).join(''))}`;
-    const kind = name ? { name, ...KINDS[name] } : { ...SITE, colour: own, text: own };
-    return { from: 0, named: NEVER, width: 1, text: 'text', ...kind };
+    return name ? { name, from: 0, named: NEVER, width: 1, text: 'text', ...KINDS[name] } : siteKind(category);
 }

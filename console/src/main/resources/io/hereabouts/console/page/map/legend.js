@@ -4,22 +4,21 @@ import { $, button, fill, h, patch } from '../common/dom.js';
 import { parseLimits, RAMP } from '../common/scale.js';
 import { replace, state, update, watch } from '../common/state.js';
 import { clockOfField, timeOfField } from '../common/time.js';
-import { number } from '../common/values.js';
+import { number, numberIn } from '../common/values.js';
 
+/** @import { MapValue } from '../common/fields.js' */
 /** @import { Scale } from '../common/scale.js' */
 
 /** @typedef {'points' | 'places'} Kind what a scale colors, and the key of its limits in the page's state */
 
-/** Whether the first aggregate that appears may choose the field for coloring. It may not once a field was chosen. */
-let mayChooseField = true;
-
 /**
  * Formats a value of the field that colors the map.
  *
- * @param {number | string} value
+ * @param {MapValue} value
+ * @param {Scale | null} scale
  */
-export const valueText = (value) =>
-    typeof value === 'string' ? value : (clockOfField(state.field, value) ?? number(value));
+export const valueText = (value, scale) =>
+    typeof value === 'number' ? (clockOfField(state.field, value) ?? numberIn(value, scale)) : `${value}`;
 
 /**
  * Offers fields for coloring.
@@ -28,8 +27,7 @@ export const valueText = (value) =>
  * @param {() => string | null | undefined} suggest returns the field to choose if the user has chosen none
  */
 export function offerFields(fields, suggest) {
-    mayChooseField &&= !state.field;
-    const field = mayChooseField && suggest();
+    const field = !state.field && !state.color && suggest();
     if (field) return replace({ field });
     const names = [...new Set(['', state.field, ...fields])].sort();
     if (JSON.stringify(names) !== JSON.stringify([...$('field').options].map(({ value }) => value)))
@@ -82,9 +80,9 @@ function legend(kind, title, scale) {
         `button.${kind}`,
         { title: 'Set the range of the colors', onclick: () => edit(kind, title, scale) },
         h('span', title, isSet && ' (fixed)'),
-        h('span', scale.hasLower && '≤ ', valueText(scale.min)),
+        h('span', scale.hasLower && '≤ ', valueText(scale.min, scale)),
         h('i'),
-        h('span', scale.hasHigher && '≥ ', valueText(scale.max)),
+        h('span', scale.hasHigher && '≥ ', valueText(scale.max, scale)),
     );
 }
 
@@ -144,8 +142,8 @@ function edit(kind, title, scale) {
 }
 
 $('field').onchange = () => {
-    mayChooseField = false;
-    update({ field: $('field').value, points: '', places: '' });
+    const field = $('field').value;
+    update({ field, color: field ? '' : 'none', points: '', places: '' });
 };
 $('legend').style.setProperty('--ramp', `linear-gradient(to right, ${RAMP})`);
 watch(['view', 'field'], () => fill($('limits')));

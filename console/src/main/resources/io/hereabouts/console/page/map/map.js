@@ -5,9 +5,11 @@ import { worldStyle } from './basemap.js';
 import { hidden } from './categories.js';
 import { likeliestFirst } from './choices.js';
 import { $, fill, h } from '../common/dom.js';
+import { coveredBoxes, freeArea } from './freearea.js';
 import { mapClicked } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { overlayStyle, scheme } from './styles.js';
+import { tiles } from './tiles.js';
 import { number, required } from '../common/values.js';
 
 /** @import { Feature } from 'ol' */
@@ -29,9 +31,6 @@ import { number, required } from '../common/values.js';
  */
 
 export const geoJson = new ol.format.GeoJSON({ featureProjection: 'EPSG:3857' });
-// The vector tiles of the world model. Each tile is rendered once into an image, so between two zoom levels the map
-// uses the more detailed tiles (zDirection), which keeps lines sharp.
-export const tiles = new ol.source.VectorTile({ format: new ol.format.MVT(), maxZoom: 18, zDirection: -1 });
 
 const world = new ol.layer.VectorTile({ source: tiles, style: worldStyle, declutter: true });
 const view = new ol.View({ center: [0, 0], zoom: 2, maxZoom: 22, enableRotation: false });
@@ -77,21 +76,51 @@ watch(['map'], () => {
     }
 });
 
-/** Returns the width of the part of the map that the card covers. On a phone, the card is below the map. */
-export function coveredWidth() {
-    const width = $('inspector').getBoundingClientRect().right - $('map').getBoundingClientRect().left;
-    return width > 0 && width < mapSize()[0] - 150 ? width : 0;
-}
+/** The pixels that stay free around what the map moves to, so that a marker and a part of its label fit. */
+const MARGIN = 40;
 
 /**
- * Moves the map so that an extent is in view, and beside the card if one is open.
+ * Moves the map so that an extent is in its free area.
  *
  * @param {Extent} extent
  */
 export function fit(extent, maxZoom = 17) {
     map.updateSize();
-    view.fit(extent, { padding: [40, 72, 40, coveredWidth() + 72], maxZoom });
+    const [[left, top, right, bottom], [width, height]] = [freeArea(), mapSize()];
+    const margin = Math.min(MARGIN, (right - left) / 8, (bottom - top) / 8);
+    view.fit(extent, { padding: [top, width - right, height - bottom, left].map((side) => side + margin), maxZoom });
 }
+
+/**
+ * Returns the center that the map needs for a coordinate to be in the middle of its free area.
+ *
+ * @param {Coordinate} coordinate
+ */
+export function centreFor([x, y], resolution = mapResolution()) {
+    const [[column, row], [width, height]] = [ol.extent.getCenter(freeArea()), mapSize()];
+    return [x + (width / 2 - column) * resolution, y - (height / 2 - row) * resolution];
+}
+
+/**
+ * Moves the map if a coordinate is covered or out of view.
+ *
+ * @param {Coordinate} coordinate
+ */
+export function keepInSight([x, y]) {
+    const [[centreX, centreY], size] = [mapCentre(), mapSize()];
+    const pixel = [size[0] / 2 + (x - centreX) / mapResolution(), size[1] / 2 - (y - centreY) / mapResolution()];
+    /** @type {(box: Extent, margin: number) => boolean} */
+    const isIn = (box, margin) => ol.extent.containsCoordinate(ol.extent.buffer(box, margin), pixel);
+    if (!isIn([0, 0, ...size], -MARGIN / 4) || coveredBoxes().some((box) => isIn(box, MARGIN / 4)))
+        view.setCenter(centreFor([x, y]));
+}
+
+/**
+ * Returns whether a coordinate is within the borders of the map, where it may be covered.
+ *
+ * @param {Coordinate} coordinate
+ */
+export const isInView = (coordinate) => ol.extent.containsCoordinate(view.calculateExtent(), coordinate);
 
 /**
  * Fits the map to a box `[west, south, east, north]` in degrees.

@@ -2,8 +2,9 @@
 // the world model. They have a layer of their own, so that a new value does not redraw the base map.
 
 import { cachedKind, worldStyle } from './basemap.js';
-import { map, mapResolution, tiles } from './map.js';
+import { map, mapResolution } from './map.js';
 import { cached, colour, dimension, faded } from './styles.js';
+import { tiles } from './tiles.js';
 import { required } from '../common/values.js';
 
 /** @import { FeatureLike } from 'ol/Feature.js' */

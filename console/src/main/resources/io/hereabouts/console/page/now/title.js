@@ -11,12 +11,14 @@ const MILLIS = 5000;
 const MAX_COMPARED = 100;
 
 const TITLE = document.title;
+const OUTDATED = 'Not up to date · ';
 
 async function refresh() {
-    const { value } = await settled(
-        get('overview', { alarmed: true, limit: MAX_COMPARED }, AbortSignal.timeout(4 * MILLIS)),
-    );
-    if (!value) return;
+    const { value } = await settled(get('overview', { alarmed: true, limit: MAX_COMPARED }));
+    if (!value) {
+        if (!document.title.startsWith(OUTDATED)) document.title = OUTDATED + document.title;
+        return;
+    }
     const alarms = value.list.flatMap(
         ({ id, properties }) => properties.alarms?.map((alarm) => ({ ...alarm, entity: properties.name ?? id })) ?? [],
     );

@@ -10,7 +10,7 @@ import { FORMS } from './ruleforms.js';
 import { findRule } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
-import { hasThingsNow } from '../map/things.js';
+import { hasThingsNow } from '../map/nowthings.js';
 import { age } from '../common/time.js';
 import { reading } from './trial.js';
 import { count, messageOf, number } from '../common/values.js';

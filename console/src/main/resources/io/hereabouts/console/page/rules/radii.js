@@ -2,7 +2,8 @@
 // arrived. The sites come from the tiles of the world model, and the distances from the collections that name them.
 
 import { settled } from '../common/api.js';
-import { map, mapCentre, tiles } from '../map/map.js';
+import { map, mapCentre } from '../map/map.js';
+import { tiles } from '../map/tiles.js';
 import { book, fetchRules } from './rulebook.js';
 import { isSame, rulesAbout } from './ruleset.js';
 import { rulesLoaded } from '../common/signals.js';

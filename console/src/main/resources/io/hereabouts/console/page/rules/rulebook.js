@@ -1,6 +1,6 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { ApiError, get, post, request, settled, statusOf } from '../common/api.js';
+import { ApiError, get, post, read, request, settled, statusOf } from '../common/api.js';
 import { bodyOf, PRESETS } from './bodies.js';
 import { confirmed } from '../common/dialogs.js';
 import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
@@ -62,16 +62,16 @@ export const versionOf = (response) => Number(response.headers.get('ETag')?.repl
 export const ifMatch = (version) => ({ 'If-Match': `"${version}"` });
 
 export async function fetchRules() {
-    const response = await request('GET', 'rules', undefined, null, { Accept: 'application/json' });
+    const response = await read('GET', 'rules', undefined, null, { Accept: 'application/json' });
     // A form sends a large integer back as the same number, such as the id of a chat in the body of a webhook.
     const keys = /** @type {Keys} */ (parseForeign(await response.text(), Reflect.get(JSON, 'rawJSON')));
     return { version: versionOf(response), rules: rulesOf(keys) };
 }
 
 async function readRules() {
-    const read = await fetchRules();
-    Object.assign(book, read);
-    return read;
+    const stored = await fetchRules();
+    Object.assign(book, stored);
+    return stored;
 }
 
 /** Reads the status, and the rules if they have changed. A failure of the status does not hide the rules. */

@@ -5,7 +5,7 @@ import { get, post, request } from '../common/api.js';
 import { confirmed } from '../common/dialogs.js';
 import { $, fill, focused, h, help } from '../common/dom.js';
 import { fitDegrees, geoJson, overlay } from '../map/map.js';
-import { editStarted, worldWritten } from '../common/signals.js';
+import { editStarted, worldImported, worldWritten } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { zipOfShapefile } from './shapefile.js';
 import { count, messageOf, number, required } from '../common/values.js';
@@ -247,6 +247,7 @@ async function importNow() {
         }
         job.path = null;
         worldWritten.emit(null);
+        worldImported.emit(job.outcome.categories.map(({ name }) => name));
     });
 }
 

@@ -3,17 +3,27 @@
 
 import { get, latest, poll, queryString, session } from '../common/api.js';
 import './background.js';
-import { categoryColour, setShownCategories } from '../map/basemap.js';
-import { categories, childrenOf, hidden, isWithin, setCategories, show, showOnly } from '../map/categories.js';
+import { categoryColour, prominence } from '../map/basemap.js';
+import {
+    categories,
+    childrenOf,
+    hidden,
+    isHidden,
+    isWithin,
+    setCategories,
+    show,
+    showOnly,
+} from '../map/categories.js';
 import { $, fill, h, patch } from '../common/dom.js';
 import './drawing.js';
 import { inspect, searchResult } from '../card/inspector.js';
-import { fitDegrees, isPlaced, map, tiles } from '../map/map.js';
+import { fitDegrees, isPlaced, map } from '../map/map.js';
 import { idsOutsideWorld } from '../common/overview.js';
 import { entityHint } from '../common/picker.js';
-import { worldChanged, worldWritten } from '../common/signals.js';
+import { worldChanged, worldImported, worldWritten } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { scheme } from '../map/styles.js';
+import { tiles } from '../map/tiles.js';
 import { count, messageOf, number } from '../common/values.js';
 
 /** @import { Answer, Entity } from '#api' */
@@ -83,7 +93,7 @@ function branches(parent) {
  */
 function branch(name) {
     const expanded = toggled.has(name) === categories.size > FEW;
-    const checked = !hidden().some((each) => isWithin(name, each));
+    const checked = !isHidden(name);
     const indeterminate = checked && hidden().some((each) => isWithin(each, name));
     const expand = () => {
         if (!toggled.delete(name)) toggled.add(name);
@@ -124,10 +134,7 @@ function branch(name) {
 
 function render() {
     if (!world) return;
-    setShownCategories(
-        childrenOf('').filter((name) => !hidden().includes(name)),
-        world.entities,
-    );
+    prominence.update(world, (name) => !isHidden(name));
     // A new URL makes OpenLayers reload the tiles. The world version is in the fragment, so it is not sent to the
     // server.
     tiles.setUrl(`api/tiles/{z}/{x}/{y}?${queryString({ hide: hidden() })}#${world.version}`);
@@ -223,9 +230,16 @@ $('show-all').onclick = () => {
  */
 function showSaved(entity) {
     if (!entity) return;
-    if (entity.categories.every((name) => hidden().some((each) => isWithin(name, each))))
-        show(entity.categories[0], true);
+    if (entity.categories.every(isHidden)) show(entity.categories[0], true);
     inspect({ id: entity.id });
+}
+
+/** @param {string[]} names the categories of an import, which the map then shows at every zoom level */
+function showImported(names) {
+    prominence.showImported(names);
+    names.filter(isHidden).forEach((name) => show(name, true));
+    // An import that has changed nothing causes no new tiles.
+    tiles.changed();
 }
 
 if (session.permissions.readWorld) {
@@ -244,6 +258,7 @@ if (session.permissions.readWorld) {
     const refresh = poll(3000, load);
     worldWritten.listen(refresh);
     worldWritten.listen(showSaved);
+    worldImported.listen(showImported);
 } else {
     $('search').hidden = true;
     fill($('categories'), h('p.empty', 'To see the world, ask for the permission read-world.'));
