@@ -16,7 +16,6 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -49,12 +48,6 @@ class ConsoleMapIT {
     private static final String BACKGROUND = "#f6f5f1";
     private static final String ROAD = "#fde9b8";
 
-    private static final Instant START = LocalDate.now(ZoneId.systemDefault())
-            .minusDays(1)
-            .atStartOfDay(ZoneId.systemDefault())
-            .toInstant();
-    private static final AtomicInteger FIXES = new AtomicInteger();
-
     @AutoClose
     private static ConsoleStack stack;
 
@@ -65,11 +58,14 @@ class ConsoleMapIT {
     private static Browser browser;
 
     private static ApiFaults faults;
+    private static Instant lastFix;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         stack = new ConsoleStack(directory);
         faults = stack.faults;
+        ZoneId zone = ZoneId.systemDefault();
+        lastFix = LocalDate.now(zone).minusDays(1).atStartOfDay(zone).toInstant();
         stack.api.expect(200, "PATCH", "rules", """
                 {'alarms': {'too-warm': {'raise': 'payload.temp > 8', 'clear': 'payload.temp < 5'}},
                  'collections': {'zones': {'geofences': {'stages': [{'categories': ['zone']}]}}},
@@ -385,8 +381,8 @@ class ConsoleMapIT {
     private static void fix(String entity, double lon, double lat, String payload) {
         String location = "POINT (" + lon + " " + lat + ")";
         // The fixes are a minute apart, because the tracker would take a sudden jump for an error.
-        String time = START.plus(Duration.ofMinutes(FIXES.incrementAndGet())).toString();
-        String[] properties = {"entity", entity, "location", location, "event-time", time};
+        lastFix = lastFix.plus(Duration.ofMinutes(1));
+        String[] properties = {"entity", entity, "location", location, "event-time", lastFix.toString()};
         device.publishAsync(MqttPackets.message("fleet/" + entity, MqttQos.AT_LEAST_ONCE, payload, properties))
                 .join();
     }
