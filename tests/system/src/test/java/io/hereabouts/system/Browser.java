@@ -398,7 +398,8 @@ public final class Browser implements AutoCloseable {
         String labelsOfNextFrame = """
                 const [labels, context] = [[], document.querySelector('canvas.things').getContext('2d')];
                 context.fillText = (label) => labels.push(label);
-                const { repaint } = await import(new URL('map/markers.js', document.querySelector('[type=module]').src));
+                const main = document.querySelector('[type=module]').src;
+                const { repaint } = await import(new URL('map/markers.js', main));
                 repaint();
                 await new Promise(requestAnimationFrame);
                 delete context.fillText;

@@ -214,8 +214,8 @@ export const RETRY_MILLIS = 3000;
 
 /**
  * Runs the task now, and then every `millis` while the page is visible. After a slow run, the pause is twice as long as
- * that run, so that the page cannot keep the server busy. A run that has timed out says nothing about the server's load.
- * Returns a function that runs the task as soon as possible.
+ * that run, so that the page cannot keep the server busy. A run that has timed out says nothing about the server's
+ * load. Returns a function that runs the task as soon as possible.
  *
  * @param {number | (() => number)} millis
  * @param {() => unknown} task

@@ -77,7 +77,7 @@ class StateReader {
         repaint();
     }
 
-    /** Removes the markers of the present if a past time is wanted, or the reverse, because the caption would be false. */
+    /** Keeps the markers of the present from staying under the caption of a past time, and the reverse. */
     followSwitch() {
         if ((wantedTime() == null) === (shownTime == null)) return;
         this.#loading.abort();
