@@ -198,13 +198,13 @@ class ConsoleMapIT {
     void shouldShowSmallValues() {
         fix("van/1", 0.02, 0.02, "{\"ozone\": 0.0031, \"density\": 1.0001}");
         fix("van/2", -0.02, 0.02, "{\"ozone\": 0.0047, \"density\": 1.0004}");
-        open("field=ozone");
+        open("field=density");
+        browser.sees("#legend", "1.0001", "1.0004");
+        browser.press("#field", "ozone");
         browser.sees("#legend", "0.0031", "0.0047");
         browser.seesLabel("van/1 · 0.0031");
         browser.press("#now-list", "van/1");
         browser.sees("#inspector .history", "mean 0.0031");
-        browser.press("#field", "density");
-        browser.sees("#legend", "1.0001", "1.0004");
     }
 
     @Test

@@ -168,4 +168,6 @@ if (session.permissions.readState) {
         refresh();
     });
     rulesSaved.listen(refresh);
+    // The user may have typed while the page was loading.
+    findPlaces();
 }
