@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.io.input.BoundedInputStream;
 import org.apache.tika.ml.chardetect.MojibusterEncodingDetector;
 import org.apache.tika.ml.chardetect.NaiveBayesBigramEncodingDetector;
@@ -27,6 +28,7 @@ final class Encodings {
     private static final int MAX_SEARCHED_BYTES = 128 << 20;
     private static final int MAX_EXCERPT_BYTES = 16_384;
     private static final int MAX_QUOTED_LENGTH = 40;
+    private static final int FIRST_EAST_ASIAN = 0x3000;
     private static final Charset WESTERN = Charset.forName("windows-1252");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[\\x00-\\x3F]++");
 
@@ -36,24 +38,26 @@ final class Encodings {
     /** The lead over a Western reading that is ignored, for each letter beyond ASCII. */
     private static final double WESTERN_BONUS = 15;
 
-    /**
-     * Matches text in one Western alphabet: German or Swedish, Danish, French, Spanish, Portuguese or Italian. The
-     * classifier alone reads Cefalù as Czech, although Windows-1252 is by far the commonest encoding.
-     */
-    private static final List<Pattern> WESTERN_ALPHABETS = List.of(
-                    "[äöüßåé]",
-                    "[æøåé]",
-                    "[àâçéèêîôùûœ]|(?<=[aeiou])[ëï]",
-                    "[áéíóúüàò]|ñ(?=[aeiouáéíóú])",
-                    "[áâãàçéêíóôú]|õ(?=e)",
-                    "[àèéìòù](?!\\p{L})")
-            .stream()
-            .map(letter ->
-                    Pattern.compile("(?iu)(?:[\\p{ASCII}\\h°ºªµ€§©’„“”–]|(?<=m)[²³](?!\\p{L})|" + letter + ")*+"))
-            .toList();
+    /** ASCII, or a sign where it makes sense. Elsewhere, it is a letter of another encoding, as in Me§kirch or £ódź. */
+    private static final String SIGN = "[\\p{ASCII}\\h\\xAD’´–—·×°€µ]|(?<=m)³(?!\\p{L})|(?<!\\p{L})[„“‘«§¡©]"
+            + "|[”“‘»®™…ºª²](?!\\p{L})|(?<!\\p{L})[\\p{P}\\p{S}\\p{No}Ø&&[^\uFFFD]](?!\\p{L})";
 
     /** The classifier knows prose, so it takes a no-break space or a unit for a letter of another alphabet. */
-    private static final Pattern ONLY_SIGNS = Pattern.compile("[\\p{ASCII}\\h°µ€§©²³]*+");
+    private static final Pattern ONLY_SIGNS = Pattern.compile("(?:" + SIGN + ")*+");
+
+    /**
+     * Matches text in one Western alphabet: German or Swedish, Danish, French with umlauts, Spanish, Portuguese or
+     * Italian. The classifier alone reads Cefalù as Czech, although Windows-1252 is by far the commonest encoding.
+     */
+    private static final List<Pattern> WESTERN_ALPHABETS = Stream.of(
+                    "[äöüßåé]",
+                    "[øåé]|(?<!i)æ",
+                    "[àâçéêîôùûœäöü]|è(?![aiou])|(?<=[aeiou])[ëï]",
+                    "[áéíóúüà]|ò(?![aeiou])|ñ(?=[aeiouáéíóú])",
+                    "[áâãàçéêíóôú]|õ(?=e)",
+                    "[àèéìòù](?!\\p{L})")
+            .map(letter -> Pattern.compile("(?iu)(?:" + SIGN + "|" + letter + ")*+"))
+            .toList();
 
     private static @Nullable NaiveBayesBigramEncodingDetector loaded;
 
@@ -65,11 +69,10 @@ final class Encodings {
     static Charset of(InputStream in, boolean mayQuote) throws IOException {
         List<String> words = wordsBeyondAscii(in);
         // Another encoding would silently change all valid words, whereas UTF-8 gives an error for each of the others.
-        if (2
-                        * words.stream()
-                                .filter(word -> read(word, UTF_8).contains("\uFFFD"))
-                                .count()
-                <= words.size()) {
+        long invalid = words.stream()
+                .filter(word -> read(word, UTF_8).contains("\uFFFD"))
+                .count();
+        if (2 * invalid <= words.size()) {
             return UTF_8;
         }
         String excerpt = " " + String.join(" ", words.stream().distinct().toList()) + " ";
@@ -95,20 +98,27 @@ final class Encodings {
                         .filter(each -> !each.text.equals(best.text))
                         .findFirst()
                         .orElseThrow();
-        if (!looksWestern && best.score - rival.score >= CLEAR_LEAD) {
+        if (!looksWestern && best.score - rival.score >= CLEAR_LEAD && !hasStrayIdeographs(best.text)) {
             return chosen.encoding;
         }
         String word = words.stream()
                 .filter(each -> !read(each, chosen.encoding).equals(read(each, rival.encoding)))
                 .findFirst()
                 .orElse(excerpt);
-        List<String> shown = List.of(chosen, rival.text.equals(western.text) ? western : rival).stream()
+        List<String> shown = Stream.of(chosen, rival.text.equals(western.text) ? western : rival)
                 .map(each -> (mayQuote ? "'" + Excerpt.of(read(word, each.encoding), MAX_QUOTED_LENGTH) + "' " : "")
                         + "in " + each.encoding)
                 .toList();
         throw new DialectException(
                 DialectException.Setting.ENCODING,
                 "the text is not UTF-8, and may be " + String.join(" or ", shown) + "; save it as UTF-8");
+    }
+
+    /** Tells a reading such as S竣re for Sèvre, in which an accent and the next letter have become one character. */
+    private static boolean hasStrayIdeographs(String text) {
+        long asian = text.chars().filter(c -> c >= FIRST_EAST_ASIAN).count();
+        return asian > 0
+                && asian < text.chars().filter(c -> c >= 'a' && c <= 'z').count();
     }
 
     /** Returns the readings in the encodings that keep ASCII, with the best first. */

@@ -39,6 +39,11 @@ class TextsTest {
             windows-1252   | 1;Sertã;2;Constância
             windows-1252   | PM10 in µg/m³;Fläche in m²;5 €
             windows-1252   | „Zur Mühle“ – Tor 1
+            windows-1252   | fee in £;£5
+            windows-1252   | Müller GmbH®;Süd · Nord
+            windows-1252   | Acme™;• 12½;Bell…
+            windows-1252   | Rohr Ø100;Länge
+            windows-1252   | Liège;Büllingen
             windows-1254   | Kadıköy;Beşiktaş;Şişli
             windows-1257   | Šiauliai;Panevėžys;Klaipėda
             windows-1257   | Rīga;Liepāja;Ķekava;Cēsis
@@ -83,6 +88,24 @@ class TextsTest {
         assertThatThrownBy(() -> Texts.decode(bytes, null))
                 .hasMessageContainingAll("windows-1252", "as UTF-8")
                 .hasMessageNotContaining(western);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            windows-1250 | Metković
+            windows-1250 | Vysočany
+            windows-1250 | Hriňová
+            x-MacRoman   | Meßkirch
+            x-MacRoman   | Forêt;Sèvre
+            IBM850       | Döbeln;Schönburg
+            """)
+    void shouldReadFewNamesRightOrRefuseThem(String encoding, String names) throws IOException {
+        try {
+            assertThat(Texts.decode(names.getBytes(Charset.forName(encoding)), null))
+                    .isEqualTo(names);
+        } catch (DialectException e) {
+            assertThat(e).hasMessageContaining("save it as UTF-8");
+        }
     }
 
     @Test
