@@ -7,9 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the lines of a file as bytes, without their line ends ({@code \n} or {@code \r\n}). A gzip file is recognized
- * by its first two bytes and decompressed. Only one line, of at most {@link #MAX_BYTES}, is held in memory. Not
- * thread-safe.
+ * Reads the lines of a file as bytes, without their line ends (LF, CR or both). A gzip file is recognized by its first
+ * two bytes and decompressed. Only one line, of at most {@link #MAX_BYTES}, is held in memory. Not thread-safe.
  */
 final class ByteLines implements Lines {
 
@@ -27,6 +26,7 @@ final class ByteLines implements Lines {
     private int length;
     private long number;
     private boolean tooLong;
+    private boolean afterReturn;
 
     private ByteLines(InputStream in) {
         this.in = in;
@@ -49,14 +49,20 @@ final class ByteLines implements Lines {
                     return any ? finished() : null;
                 }
             }
+            boolean continuesLineEnd = afterReturn && chunk[at] == '\n';
+            afterReturn = false;
+            if (continuesLineEnd) {
+                at++;
+                continue;
+            }
             any = true;
             int from = at;
-            while (at < end && chunk[at] != '\n') {
+            while (at < end && chunk[at] != '\n' && chunk[at] != '\r') {
                 at++;
             }
             append(from, at);
             if (at < end) {
-                at++;
+                afterReturn = chunk[at++] == '\r';
                 return finished();
             }
         }
@@ -64,9 +70,6 @@ final class ByteLines implements Lines {
 
     private byte[] finished() {
         number++;
-        if (length > 0 && line[length - 1] == '\r') {
-            length--;
-        }
         return Arrays.copyOf(line, length);
     }
 

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Test;
 class ByteLinesTest {
 
     @Test
-    void shouldEndLinesAtEitherKindOfEndAndAtTheEndOfTheFile() throws IOException {
+    void shouldEndLinesAtEachKindOfEndAndAtTheEndOfTheFile() throws IOException {
         assertThat(lines("a\nb\r\n\nlast".getBytes(StandardCharsets.UTF_8))).containsExactly("a", "b", "", "last");
         assertThat(lines("a\n".getBytes(StandardCharsets.UTF_8))).containsExactly("a");
+        assertThat(lines("a\rb\r\rlast\r".getBytes(StandardCharsets.UTF_8))).containsExactly("a", "b", "", "last");
         assertThat(lines(new byte[0])).isEmpty();
         assertThat(lines(new byte[] {'x'})).containsExactly("x");
         assertThat(lines(new byte[] {'\n'})).containsExactly("");

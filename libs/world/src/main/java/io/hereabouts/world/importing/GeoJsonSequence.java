@@ -121,7 +121,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
     }
 
     /**
-     * A source that splits the file at each RS character or line feed, and keeps only one record in memory at a time.
+     * A source that splits the file at each RS character or line end, and keeps only one record in memory at a time.
      */
     private static final class Records implements RawFeature.Source {
 
@@ -130,6 +130,7 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
         private long count;
         private long line = 1;
         private boolean ended;
+        private boolean afterReturn;
 
         Records(InputStream in) throws IOException {
             this.in = in;
@@ -180,14 +181,24 @@ public record GeoJsonSequence(Path file, ImportRules rules) implements LocalFile
 
         private byte[] record() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            int b = in.read();
-            for (; b >= 0 && b != separator; b = in.read()) {
+            int b = read();
+            for (; b >= 0 && b != separator; b = read()) {
                 bytes.write(b);
                 line += b == '\n' ? 1 : 0;
             }
             line += b == '\n' ? 1 : 0;
             ended = b < 0;
             return bytes.toByteArray();
+        }
+
+        /** Returns the next byte, with one line feed for each kind of line end. */
+        private int read() throws IOException {
+            int b = in.read();
+            if (afterReturn && b == '\n') {
+                b = in.read();
+            }
+            afterReturn = b == '\r';
+            return afterReturn ? '\n' : b;
         }
 
         @Override

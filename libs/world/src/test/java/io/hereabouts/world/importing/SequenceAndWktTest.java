@@ -79,6 +79,18 @@ final class SequenceAndWktTest {
     }
 
     @Test
+    void shouldEndAFeatureAtEachKindOfLineEnd() throws Exception {
+        String feature = """
+                {"type": "Feature", "id": "%s", "properties": {"is": "k"}, \
+                "geometry": {"type": "Point", "coordinates": [1, 2]}}""";
+
+        ReadFile read = read(feature.formatted("a") + "\r" + feature.formatted("b") + "\r\n{\r");
+
+        assertThat(read.ids()).containsExactly("a", "b");
+        assertThat(read.bad()).extracting(bad -> bad.position()).containsExactly("feature 3 (line 3)");
+    }
+
+    @Test
     void shouldReadPrettyPrintedFeatures() throws Exception {
         String feature = """
                 {"type": "Feature",
