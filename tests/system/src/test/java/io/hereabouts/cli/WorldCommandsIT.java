@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -116,6 +115,7 @@ class WorldCommandsIT {
                     "pole/",
                     "--id",
                     "n",
+                    "--replace-other-categories",
                     "--delete-missing",
                     "--yes");
             assertThat(deleted.code()).as(deleted.err()).isZero();
@@ -201,18 +201,16 @@ class WorldCommandsIT {
     @Test
     @Order(21)
     void shouldKeepIdsThatWereStoredAsTheTableSpellsThem() throws Exception {
-        // JSON keeps its ids as they are written, as version 4.2.0 also did for tables.
-        Path stored = Files.writeString(directory.resolve("locks.json"), """
-                [{"id": "12.0", "lon": 1, "lat": 1}, {"id": " L7", "lon": 2, "lat": 2}, {"id": "9.0", "lon": 3, "lat": 3}]""");
+        // The id of a feature stays as it is written, as that of a row did in version 4.2.0.
+        Path stored = Files.writeString(directory.resolve("locks.geojson"), """
+                {"type": "Feature", "id": "12.0", "geometry": {"type": "Point", "coordinates": [1, 1]}}
+                {"type": "Feature", "id": " L7", "geometry": {"type": "Point", "coordinates": [2, 2]}}
+                {"type": "Feature", "id": "9.0", "geometry": {"type": "Point", "coordinates": [3, 3]}}""");
         Path table = Files.writeString(directory.resolve("locks.csv"), "id,lon,lat\n12.0,1,1\n L7,5,5\n9.0,3,north\n");
-        String[] options = {"--id=id", "--id-prefix=lock-", "--category=lock", "--delete-missing", "--yes"};
-        assertThat(kafka(Stream.concat(Stream.of("world", "import", stored.toString()), Stream.of(options))
-                                .toArray(String[]::new))
-                        .out())
-                .contains("3 new");
+        String[] locks = {"world", "import", "--id-prefix=lock-", "--category=lock", "--kafka=" + stack.kafkaServers()};
+        assertThat(CommandResult.of(locks, stored.toString()).out()).contains("3 new");
 
-        CommandResult again = kafka(Stream.concat(Stream.of("world", "import", table.toString()), Stream.of(options))
-                .toArray(String[]::new));
+        CommandResult again = CommandResult.of(locks, table.toString(), "--id=id", "--delete-missing", "--yes");
 
         assertThat(again.out()).as(again.err()).contains("0 new, 1 changed, 1 unchanged", "0 of 0 missing");
         assertThat(kafka("world", "list", "--category=lock").out().lines().map(line -> line.split("  ", 2)[0]))
