@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
             "Imports entities from files, from URLs or from a PostGIS query.",
             "Each feature or row becomes an entity with an id, a geometry and a category. An imported"
                     + " entity replaces an existing entity with the same id. If that entity has another category,"
-                    + " the command asks for confirmation before it writes anything.",
+                    + " the command asks for confirmation before it writes anything, or needs"
+                    + " --replace-other-categories.",
             "Invalid features are reported and skipped. The exit code is then 4, or 1 if no feature is valid.",
             "The command guesses the options that you omit, and prints its guesses. Use --dry-run to"
                     + " check them before you import."

@@ -5,20 +5,26 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.world.StoredEntities;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.importing.Feature.Bad;
 import io.hereabouts.world.importing.Feature.Entity;
 import io.hereabouts.world.importing.FeatureReader;
+import io.hereabouts.world.importing.IdRule;
 import io.hereabouts.world.importing.ImportSummary;
 import io.hereabouts.world.importing.WorldFile;
 import io.hereabouts.world.writing.ImportEffect;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -94,6 +100,33 @@ record UploadedEntities(Map<EntityId, PhysicalEntity> byId, ImportSummary summar
             }
         }
         return new UploadedEntities(byId, counter.summary(), rejections);
+    }
+
+    /**
+     * Gives an entity its stored id if the world model has it only with {@linkplain IdRule#respelled another spelling}
+     * of its id, as the command does.
+     */
+    UploadedEntities withStoredSpellings(StoredEntities world, List<String> idPrefixes)
+            throws WorldUnavailableException {
+        Set<String> ids = byId.keySet().stream().map(EntityId::value).collect(Collectors.toSet());
+        Map<EntityId, PhysicalEntity> renamed = new HashMap<>();
+        Set<EntityId> storedAsSpelled = new HashSet<>();
+        world.scan(stored -> {
+            String respelled = IdRule.respelled(stored.id().value(), idPrefixes);
+            if (byId.containsKey(stored.id())) {
+                storedAsSpelled.add(stored.id());
+            } else if (ids.contains(respelled)) {
+                PhysicalEntity imported = Objects.requireNonNull(byId.get(EntityId.of(respelled)));
+                IdRule.withIdOf(stored, imported).ifPresent(each -> renamed.putIfAbsent(imported.id(), each));
+            }
+        });
+        renamed.keySet().removeAll(storedAsSpelled);
+        Map<EntityId, PhysicalEntity> kept = new LinkedHashMap<>();
+        byId.forEach((id, imported) -> {
+            PhysicalEntity entity = renamed.getOrDefault(id, imported);
+            kept.put(entity.id(), entity);
+        });
+        return new UploadedEntities(kept, summary, rejections);
     }
 
     /** Compares the entities with those that have their ids in a world model. */

@@ -347,7 +347,7 @@ public final class UploadsApi implements AutoCloseable {
             if (problem == null) {
                 settled = settle(parts, upload, visibleTo(caller, reading), reading);
                 problem = problemOfIds(settled).orElse(null);
-                read = entities(settled, reading);
+                read = entities(settled, visibleTo(caller, reading), reading);
             }
         } catch (IOException e) {
             if (guess.format() != Format.CSV && guess.format() != Format.XLSX) {
@@ -395,7 +395,7 @@ public final class UploadsApi implements AutoCloseable {
         if (problem.isPresent()) {
             throw new HttpStatusException(422, problem.get());
         }
-        UploadedEntities read = entities(settled, reading);
+        UploadedEntities read = entities(settled, visibleTo(caller, reading), reading);
         if (read.byId().isEmpty()) {
             throw new HttpStatusException(422, upload.name() + " has no valid entity. The preview shows the reasons.");
         }
@@ -405,7 +405,8 @@ public final class UploadsApi implements AutoCloseable {
         }
         if (!caller.may(Permission.READ_WORLD)) {
             // The stored places keep their ids, although the answer must not show that.
-            read = entities(settle(parts, upload, reading.untimed(world), reading), reading);
+            StoredEntities stored = reading.untimed(world);
+            read = entities(settle(parts, upload, stored, reading), stored, reading);
         }
         reading.beginWriting();
         changes.apply(new ChangeSet(read.byId(), Set.of()));
@@ -451,8 +452,15 @@ public final class UploadsApi implements AutoCloseable {
                 parts.stream().map(part -> part.input(upload.name())).toList(), stored, reading);
     }
 
-    private UploadedEntities entities(List<ImportIds.Settled> parts, Upload.Reading reading) throws IOException {
-        return UploadedEntities.read(parts.stream().map(ImportIds.Settled::file).toList(), reading, maxEntityBytes);
+    private UploadedEntities entities(List<ImportIds.Settled> parts, StoredEntities stored, Upload.Reading reading)
+            throws IOException, WorldUnavailableException {
+        var files = parts.stream().map(ImportIds.Settled::file).toList();
+        return UploadedEntities.read(files, reading, maxEntityBytes)
+                .withStoredSpellings(
+                        stored,
+                        files.stream()
+                                .flatMap(file -> file.idPrefixes().stream())
+                                .toList());
     }
 
     /** Refuses an import that needs a confirmation. For a caller who may not read the world model, each import does. */

@@ -11,6 +11,7 @@ import io.hereabouts.world.importing.guess.ImportGuess;
 import io.hereabouts.world.importing.guess.ImportOption;
 import io.hereabouts.world.memory.InMemoryWorld;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,25 @@ class UploadTest {
     }
 
     @Test
+    void shouldKeepAnIdThatWasStoredAsTheTableSpellsIt() throws Exception {
+        // The id of a feature stays as it is written, as that of a row did in version 4.2.0.
+        String stored = """
+                {"type": "Feature", "id": "12.0", "geometry": {"type": "Point", "coordinates": [1, 1]}}""";
+        var options = Map.of(ImportOption.CATEGORY, "gate", ImportOption.ID_PREFIX, "g-");
+        var withColumn = Map.of(ImportOption.CATEGORY, "gate", ImportOption.ID_PREFIX, "g-", ImportOption.ID, "id");
+        try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+                UploadsApi api = new UploadsApi(world, world::apply)) {
+            write(api, "gates.geojson", stored, options);
+
+            write(api, "gates.csv", "id,lon,lat\n12.0,2,2\n13.0,3,3\n", withColumn);
+
+            Map<String, String> places = new HashMap<>();
+            world.scan(each -> places.put(each.id().value(), each.geometry().toText()));
+            assertThat(places).isEqualTo(Map.of("g-12.0", "POINT (2 2)", "g-13", "POINT (3 3)"));
+        }
+    }
+
+    @Test
     void shouldLimitTheRowsWhoseIdsItCompares() throws Exception {
         // The rows are all one place, so the limit on entities does not apply.
         String rows = "id,lon,lat\na,1,1\nb,1,1\n" + "c,1,1\n".repeat(2 * UploadedEntities.MAX_ENTITIES);
@@ -68,10 +88,15 @@ class UploadTest {
     }
 
     private static UploadsApi.Outcome write(UploadsApi api, String name, String text) throws Exception {
+        return write(api, name, text, Map.of());
+    }
+
+    private static UploadsApi.Outcome write(UploadsApi api, String name, String text, Map<ImportOption, String> options)
+            throws Exception {
         Upload upload = new Upload("ada", name, text.length());
         try {
             upload.append(0, text.getBytes(UTF_8));
-            return api.write(upload, new ImportChoices(Map.of()), UploadFixtures.WRITER, /* mayDiscard= */ true);
+            return api.write(upload, new ImportChoices(options), UploadFixtures.WRITER, /* mayDiscard= */ true);
         } finally {
             upload.delete();
         }

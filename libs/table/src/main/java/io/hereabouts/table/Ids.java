@@ -15,7 +15,7 @@ public final class Ids {
     private static final Pattern SCIENTIFIC = Pattern.compile("[1-9](?:[.,]\\d{1,18})?[eE]\\+(?:0\\d|10)");
 
     private static final Pattern LOST = Pattern.compile(
-            "(?<![\\p{L}\\d])(?:NaN|nan|n/a|N/A|null|NULL|[1-9](?:[.,]\\d{1,9})?[eE]\\+(?:1[1-9]|2\\d))$");
+            "(?<![\\p{L}\\d])#?(?:NaN|nan|n/a|N/A|null|NULL|[1-9](?:[.,]\\d{1,9})?[eE]\\+(?:1[1-9]|2\\d))$");
 
     private Ids() {}
 
@@ -24,9 +24,17 @@ public final class Ids {
      * has been rounded by a spreadsheet, as {@code 3.56938E+14} has. Different entities would share such an id.
      */
     public static boolean isLost(String id) {
-        // This is called for each row, and most ids need no search.
-        return (id.indexOf('+') > 0 || (!id.isEmpty() && Character.isLetter(id.charAt(id.length() - 1))))
-                && LOST.matcher(id).find();
+        return mayBeLost(id) && LOST.matcher(id).find();
+    }
+
+    /** Like {@link #isLost}, but for a cell without a prefix, so that a name such as {@code Ji'nan} passes. */
+    public static boolean isLostCell(String cell) {
+        return mayBeLost(cell) && LOST.matcher(cell).matches();
+    }
+
+    /** This is called for each row, and most ids need no search. */
+    private static boolean mayBeLost(String id) {
+        return id.indexOf('+') > 0 || (!id.isEmpty() && Character.isLetter(id.charAt(id.length() - 1)));
     }
 
     /**

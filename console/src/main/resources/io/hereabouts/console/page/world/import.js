@@ -555,7 +555,8 @@ function renderFindings(preview, imported) {
                 example.name ? `, “${example.name}”. ` : '. ',
                 repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
                 skipped > 0 &&
-                    `${count(skipped, 'feature')} without a category ${skipped > 1 ? 'are' : 'is'} left out. `,
+                    `${count(skipped, 'feature is', 'features are')} left out for lack of a category, ` +
+                        'or as units, notes or totals. ',
                 !imported &&
                     preview.features.length < entities &&
                     `The map shows a sample of ${number(preview.features.length)}.`,

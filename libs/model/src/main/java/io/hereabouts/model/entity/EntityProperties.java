@@ -39,6 +39,8 @@ public record EntityProperties(Map<String, String> values) {
     /** The maximum length of all names and values together. */
     public static final int MAX_CHARACTERS = 16_384;
 
+    private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}&&[^\\t\\n\\r]]++");
+
     private static final List<String> NAMING_PROPERTIES = List.of("name", "title", "label");
 
     /**
@@ -54,6 +56,25 @@ public record EntityProperties(Map<String, String> values) {
     public EntityProperties {
         // Map.copyOf needs less than half the memory of a sorted map.
         values = Map.copyOf(areAllKept(values) ? values : kept(values));
+    }
+
+    /** Like the constructor, but a control character in a value becomes a space, so that the value is not omitted. */
+    public static EntityProperties withSpacesForControls(Map<String, String> values) {
+        EntityProperties plain = new EntityProperties(values);
+        if (plain.values.size() == values.size()) {
+            return plain;
+        }
+        Map<String, String> spaced = new HashMap<>();
+        values.forEach((name, value) -> {
+            if (!value.isEmpty() && !plain.values.containsKey(name)) {
+                spaced.put(name, CONTROLS.matcher(value).replaceAll(" ").strip());
+            }
+        });
+        if (spaced.isEmpty()) {
+            return plain;
+        }
+        spaced.putAll(plain.values);
+        return new EntityProperties(spaced);
     }
 
     private static boolean areAllKept(Map<String, String> values) {

@@ -78,7 +78,7 @@ public final class FeatureReader implements Closeable {
             return bad(raw, null, "no id: " + rules.ids().whyNone(raw.properties()));
         }
         String column = rules.ids().property();
-        if (column != null && Ids.isLost(raw.properties().getOrDefault(column, ""))) {
+        if (column != null && Ids.isLostCell(raw.properties().getOrDefault(column, ""))) {
             return bad(
                     raw, null, "'" + raw.properties().get(column) + "' in '" + column + "' is a missing or rounded id");
         }
@@ -106,7 +106,10 @@ public final class FeatureReader implements Closeable {
                         ? ValidatedGeometry.ofSent(geometry, rules.repair())
                         : ValidatedGeometry.of(geometry, rules.repair());
         PhysicalEntity entity = new PhysicalEntity(
-                EntityId.of(id), admitted.geometry(), new TreeSet<>(categories), new EntityProperties(properties(raw)));
+                EntityId.of(id),
+                admitted.geometry(),
+                new TreeSet<>(categories),
+                EntityProperties.withSpacesForControls(properties(raw)));
         boolean duplicate = !idsAreUnique && !seen.add(id);
         if (duplicate && rules.duplicateIds() == DuplicateIds.FIRST_WINS) {
             return new Feature.Skipped(raw.position(), id, "duplicate id");

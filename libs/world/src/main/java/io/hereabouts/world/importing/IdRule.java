@@ -1,10 +1,13 @@
 package io.hereabouts.world.importing;
 
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.table.Ids;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +114,17 @@ public record IdRule(@Nullable String property, String prefix, boolean numbered,
         }
         return storedId.substring(0, start)
                 + Ids.canonical(storedId.substring(start).strip());
+    }
+
+    /**
+     * Returns an imported entity with the id of a stored entity that has {@linkplain #respelled another spelling} of its
+     * id. Returns empty if they have no top-level category in common, and are therefore different places.
+     */
+    public static Optional<PhysicalEntity> withIdOf(PhysicalEntity stored, PhysicalEntity imported) {
+        return imported.categories().stream().anyMatch(each -> stored.isA(Category.of(each.topLevel())))
+                ? Optional.of(new PhysicalEntity(
+                        stored.id(), imported.geometry(), imported.categories(), imported.properties()))
+                : Optional.empty();
     }
 
     /** Returns a list that contains the prefix, or an empty list if there is no prefix. */

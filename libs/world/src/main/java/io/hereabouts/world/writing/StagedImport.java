@@ -1,6 +1,5 @@
 package io.hereabouts.world.writing;
 
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.TemporaryFiles;
 import io.hereabouts.world.EncodedChanges;
@@ -153,11 +152,10 @@ public final class StagedImport implements AutoCloseable {
     private boolean takeIdOf(PhysicalEntity stored, int number, ImportEffect.Counter counter) {
         PhysicalEntity imported =
                 EncodedEntity.fromBytes(read(number, /* readsAhead= */ false)).decode();
-        if (imported.categories().stream().noneMatch(each -> stored.isA(Category.of(each.topLevel())))) {
+        PhysicalEntity renamed = IdRule.withIdOf(stored, imported).orElse(null);
+        if (renamed == null) {
             return false;
         }
-        var renamed =
-                new PhysicalEntity(stored.id(), imported.geometry(), imported.categories(), imported.properties());
         counter.add(stored, renamed);
         notToWrite.set(number);
         if (!renamed.equals(stored)) {

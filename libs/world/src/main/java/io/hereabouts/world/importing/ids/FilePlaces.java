@@ -60,14 +60,19 @@ final class FilePlaces {
             ReadProgress progress)
             throws IOException {
         FilePlaces all = new FilePlaces(separatesRepeats);
+        int end = 0;
         try (FeatureReader reader = file.open(progress)) {
             for (RawFeature raw = reader.nextRaw(); raw != null; raw = reader.nextRaw()) {
                 progress.featureEnded();
                 observer.accept(raw);
-                all.add(raw, reader.toFeature(raw), prefix);
+                Feature feature = reader.toFeature(raw);
+                all.add(raw, feature, prefix);
+                end = feature instanceof Feature.Skipped ? end : all.places.size();
                 progress.featuresHeld(all.places.size());
             }
         }
+        // The units, notes and totals of a table come last, and must not count as places without a name.
+        all.places.subList(end, all.places.size()).clear();
         return all;
     }
 
@@ -93,7 +98,7 @@ final class FilePlaces {
             case Feature.Bad bad -> {
                 String id = bad.id();
                 Geometry geometry = raw.geometry();
-                EntityProperties properties = new EntityProperties(raw.properties());
+                EntityProperties properties = EntityProperties.withSpacesForControls(raw.properties());
                 if (separatesRepeats && id == null && geometry != null) {
                     withoutId.set(places.size());
                     places.add(Place.of(geometry, properties));

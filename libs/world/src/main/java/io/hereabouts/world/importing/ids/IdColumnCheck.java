@@ -1,5 +1,6 @@
 package io.hereabouts.world.importing.ids;
 
+import io.hereabouts.table.Ids;
 import io.hereabouts.world.importing.FeatureReader;
 import io.hereabouts.world.importing.IdHashSet;
 import io.hereabouts.world.importing.RawFeature;
@@ -35,7 +36,7 @@ final class IdColumnCheck {
     }
 
     void add(RawFeature raw) {
-        String id = raw.properties().getOrDefault(column, "");
+        String id = Ids.canonical(raw.properties().getOrDefault(column, ""));
         if (failure == null && raw.geometry() != null && (id.isEmpty() || !seen.add(id))) {
             failure = "In the column '" + column + "', " + raw.position()
                     + (id.isEmpty() ? " has no value." : " repeats an earlier value.")

@@ -208,6 +208,25 @@ class ImportIdsTest {
     }
 
     @Test
+    void shouldKeepTwoListsApartInSpiteOfAFooter() throws Exception {
+        load("export.csv", "fid,name,lon,lat~1,A a,1,1~2,B b,2,2~3,C c,3,3~Source: the city");
+        load("export.csv", "fid,name,lon,lat~1,D d,4,4~2,E e,5,5~3,F f,6,6~Source: the city");
+
+        assertThat(world).hasSize(6);
+    }
+
+    @Test
+    void shouldLoseNoPlaceToAnotherSpellingOfItsId() throws Exception {
+        String places = IntStream.rangeClosed(1, 30)
+                .mapToObj(n -> "{\"id\": \"%s\", \"lon\": %d, \"lat\": 1}".formatted(n == 30 ? "1.0" : n, n))
+                .collect(joining(",", "[", "]"));
+
+        load("gates.json", places);
+
+        assertThat(world).hasSize(30);
+    }
+
+    @Test
     void shouldKeepTheIdsThatAnEarlierGuessHasStored() throws Exception {
         String shops = "house_number,name,lon,lat~5,Old shop,11.1,48~7,Old mill,11.2,48~5,Old yard,11.3,48";
         load("shops.csv", shops, Map.of(ID, "house_number", ID_PREFIX, "house/"));
