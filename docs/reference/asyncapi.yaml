@@ -463,6 +463,9 @@ components:
           format: date-time
           description: The time of the measurement in RFC 3339, such as `2024-03-01T12:00:00Z`.
         replayed: {type: string, enum: ['true', 'false'], description: 'With `true`, the message is recorded history.'}
+        replay-id:
+          type: string
+          description: The id of the replay, with which a replayed message replaces those of earlier replays.
         will:
           type: string
           description: With `true`, the message is the will of another broker's client, and no sign of life.
@@ -476,6 +479,7 @@ components:
         geofence: {type: string, description: The area to which the message is restricted.}
         event-time: {type: string, format: date-time, description: The time of the measurement or of the event.}
         replayed: {type: string, enum: ['true', 'false'], description: 'With `true`, the message is recorded history.'}
+        replay-id: {type: string, description: The id of the replay that has sent the message or caused the event.}
         neighborhood-id:
           type: [string, array]
           items: {type: string}

@@ -2,6 +2,7 @@ package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -74,13 +75,19 @@ final class Forgetting {
         return Outcome.FORGOTTEN;
     }
 
-    /** Begins to delete the entities with a prefix. {@link #resume} deletes the rest of them. */
+    /** Begins to delete the entities with a prefix, or to undo a replay. {@link #resume} does the rest. */
     Outcome forgetPrefix(Record<byte[], byte[]> record) throws UndecodableException {
         ForgetRequest request = ForgetRequest.decode(record.value(), record.timestamp());
-        store.forget(request);
+        Publication publication = Framing.decode(record.value(), Publication.class);
+        CorrectionRequest correction = CorrectionRequest.of(publication);
+        if (correction == null) {
+            store.forget(request);
+        } else if (correction.replay() != null) {
+            store.forget(ForgetRequest.undo(correction.replay(), record.timestamp()));
+        }
         if (request.erasesHistory()) {
             String key = new String(record.key(), StandardCharsets.UTF_8);
-            output.erasure(key, Framing.decode(record.value(), Publication.class), record.timestamp());
+            output.erasure(key, publication, record.timestamp());
         }
         return Outcome.FORGOTTEN;
     }

@@ -6,6 +6,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.OwnPositionHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -14,6 +15,7 @@ import io.hereabouts.tracker.message.TrackerEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -51,9 +53,23 @@ final class TaskOutput {
         this.metrics = metrics;
     }
 
-    void events(String entity, List<TrackerEvent> events) {
+    /** Tells the recorder which periods replays have evaluated. Call it before the events of these periods. */
+    void periods(String entity, List<ReplayPeriod> periods) {
+        for (ReplayPeriod period : periods) {
+            Publication notice = PublicationSink.command(TrackerEvent.PUBLISHER, ReplayPeriod.TOPIC, period.toJson())
+                    .build();
+            forward(TrackerTopology.EVENTS, entity, Framing.encode(notice), new RecordHeaders());
+        }
+    }
+
+    /** @param replayOf returns the id of the replay that has caused a replayed event */
+    void events(String entity, List<TrackerEvent> events, Function<TrackerEvent, String> replayOf) {
         for (TrackerEvent event : events) {
-            forward(TrackerTopology.EVENTS, entity, Framing.encode(event.toPublication(names)), new RecordHeaders());
+            forward(
+                    TrackerTopology.EVENTS,
+                    entity,
+                    Framing.encode(event.toPublication(names, replayOf.apply(event))),
+                    new RecordHeaders());
             if (event.isPublished()) {
                 metrics.event(event);
             }

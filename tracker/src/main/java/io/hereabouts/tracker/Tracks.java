@@ -1,6 +1,7 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.entity.EntityQuota;
@@ -69,7 +70,8 @@ final class Tracks {
         this.timers = timers;
         this.members = members;
         this.output = output;
-        this.store = new EntityStore(context.getStateStore(TrackerTopology.STORE), quota, cacheBytes, this::onDelete);
+        this.store = new EntityStore(
+                context.getStateStore(TrackerTopology.STORE), quota, cacheBytes, this::onDelete, this::onUndo);
     }
 
     EntityStore store() {
@@ -117,12 +119,16 @@ final class Tracks {
             track.recordOpenVisits();
             track.updateContributions(timers.processed());
         }
+        List<ReplayPeriod> periods = writes || track.events().stream().anyMatch(TrackerEvent::isReplayed)
+                ? track.reportPeriods()
+                : List.of();
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;
         }
         output.storeChanged();
-        output.events(entity, track.events());
+        output.periods(entity, periods);
+        output.events(entity, track.events(), track::replayOf);
         track.contributionRecords().forEach(output::contribution);
         if (writes) {
             output.state(entity, state.getOwner(), state.getHasOwnPosition(), track.toLatestState());
@@ -186,9 +192,16 @@ final class Tracks {
         return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
     }
 
+    private void onUndo(String entity) {
+        output.storeChanged();
+        unwritten.putIfAbsent(entity, context.currentSystemTimeMs());
+    }
+
     private void onDelete(String entity, @Nullable TrackedEntity last, boolean isErased) {
         if (last != null) {
-            output.events(entity, endEvents(entity, last, isErased));
+            EntityTrack track = load(entity, last.getOwner(), last);
+            output.periods(entity, isErased ? List.of() : track.reportPeriods());
+            output.events(entity, endEvents(track, isErased), track::replayOf);
             Contributions.keysOf(entity, last.getContributions()).forEach(key -> output.contribution(key, null));
         }
         timers.cancel(entity);
@@ -203,12 +216,10 @@ final class Tracks {
      * Returns the events that end the live visits and alarms of a deleted entity. Replayed ones stay as they are,
      * because the deletion did not happen at their time, and the same file may be replayed again.
      */
-    private List<TrackerEvent> endEvents(String entity, TrackedEntity last, boolean isErased) {
-        EntityTrack track = load(entity, last.getOwner(), last);
+    private static List<TrackerEvent> endEvents(EntityTrack track, boolean isErased) {
         track.remove();
-        List<TrackerEvent> live = track.events().stream()
-                .filter(event -> !event.payload().has(TrackerEvent.REPLAYED))
-                .toList();
+        List<TrackerEvent> live =
+                track.events().stream().filter(event -> !event.isReplayed()).toList();
         if (isErased) {
             live.forEach(event -> event.payload().put(TrackerTopics.ERASED, true));
         }

@@ -3,16 +3,20 @@ package io.hereabouts.connectors.replay;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays files as publications that are marked with the {@link ReplayedProperty}. It reads the rows, sorts them by
+ * Replays files as publications that are marked with the {@link ReplayedProperty} and a new {@link ReplayId}.
+ * It reads the rows, sorts them by
  * event time, and sends them to a sink at the configured pace. An invalid row is reported, counted and skipped, and so
  * is the unreadable rest of a file. A replay runs on the calling thread, and stops if that thread is interrupted.
  */
@@ -30,6 +34,8 @@ public final class Replay {
     private final PaceClock clock;
     private final ReplayProgress progress;
     private final ReplayCounters counters;
+    private final String id;
+    private final List<UserProperty> marks;
     private @Nullable Pacer pacer;
 
     private Replay(
@@ -45,6 +51,8 @@ public final class Replay {
         this.clock = clock;
         this.progress = progress;
         this.counters = counters;
+        this.id = ReplayId.create(String.valueOf(config.files().getFirst().getFileName()), new SecureRandom());
+        this.marks = ReplayedProperty.marks(id, config.names());
     }
 
     /**
@@ -108,7 +116,8 @@ public final class Replay {
     }
 
     private ReplayReport report(long begun) {
-        return counters.report(sink, pacer == null ? 0 : pacer.pausesCut(), Duration.ofNanos(clock.nanoTime() - begun));
+        return counters.report(
+                id, sink, pacer == null ? 0 : pacer.pausesCut(), Duration.ofNanos(clock.nanoTime() - begun));
     }
 
     private void send() throws IOException, SinkFailedException, InterruptedException {
@@ -181,12 +190,8 @@ public final class Replay {
                 clock.sleep(wait);
             }
             sink.awaitCapacity(progress::waiting);
-            Publication publication = r.publication(
-                    config.mapping(),
-                    PUBLISHER,
-                    List.of(ReplayedProperty.mark(config.names())),
-                    config.names(),
-                    System.currentTimeMillis());
+            Publication publication =
+                    r.publication(config.mapping(), PUBLISHER, marks, config.names(), System.currentTimeMillis());
             if (r.isNoFix()) {
                 sink.sendWithoutFix(r.entity(), publication);
             } else {

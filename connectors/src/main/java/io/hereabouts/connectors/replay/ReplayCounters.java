@@ -86,8 +86,9 @@ final class ReplayCounters implements RowReader.Listener {
         progress.sent(sent, eventTime);
     }
 
-    ReplayReport report(PublicationSink sink, long pausesCut, Duration took) {
+    ReplayReport report(String id, PublicationSink sink, long pausesCut, Duration took) {
         return new ReplayReport(
+                sent == 0 ? null : id,
                 lines,
                 badLines,
                 outside,

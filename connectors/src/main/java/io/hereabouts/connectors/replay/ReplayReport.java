@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a replay. Immutable.
  *
+ * @param id the id by which the replay is listed and undone; null if nothing was sent
  * @param lines the number of lines read, including headers and empty lines
  * @param badLines the number of lines that could not be converted into publications, by reason
  * @param outside the number of rows that were skipped because they are outside the {@link EventWindow}
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param took the duration of the whole replay
  */
 public record ReplayReport(
+        @Nullable String id,
         long lines,
         Map<String, Long> badLines,
         long outside,

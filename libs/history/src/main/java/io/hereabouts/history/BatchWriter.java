@@ -211,18 +211,28 @@ final class BatchWriter {
     private static void apply(Sql sql, List<Change> all) throws SQLException {
         int start = 0;
         for (int end = 1; end <= all.size(); end++) {
-            if (end == all.size() || all.get(end).getClass() != all.get(start).getClass()) {
+            if (end == all.size() || kindOf(all.get(end)) != kindOf(all.get(start))) {
                 applyRun(sql, all.subList(start, end));
                 start = end;
             }
         }
     }
 
+    /** The periods of replays alternate with their events, so both are in one run. */
+    private static Class<?> kindOf(Change change) {
+        return change instanceof Change.Period ? Change.Event.class : change.getClass();
+    }
+
     private static void applyRun(Sql sql, List<Change> run) throws SQLException {
         switch (run.getFirst()) {
             case Change.Message _ -> MessageTables.insert(sql, Lists.transform(run, change -> (Change.Message) change));
             case Change.Removal _ -> Removals.insert(sql, Lists.transform(run, change -> (Change.Removal) change));
-            case Change.Event _ -> EventTables.insert(sql, Lists.transform(run, change -> (Change.Event) change));
+            case Change.Event _, Change.Period _ -> ReplayedEvents.apply(sql, run);
+            case Change.Correction _ -> {
+                for (Change change : run) {
+                    HistoryCorrections.apply(sql, (Change.Correction) change);
+                }
+            }
             case Change.Erasure _ -> Erasures.apply(sql, Lists.transform(run, change -> (Change.Erasure) change));
         }
     }

@@ -3,9 +3,12 @@ package io.hereabouts.history;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.kafka.TaskHeader;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The effect of one Kafka record on the tables. The component {@code arrived} is the timestamp of that record. */
@@ -20,6 +23,7 @@ sealed interface Change {
      * @param json the payload if it is JSON, with null in place of a word such as {@code nan}
      * @param rawPayload the payload as it was published, unless {@code json} is the same
      * @param isRefresh whether the message only says that a feed still lists an unchanged item
+     * @param replay the {@linkplain ReplayTable#keyOf key} of the message's replay
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.
     record Message(
@@ -34,7 +38,8 @@ sealed interface Change {
             String topic,
             @Nullable String json,
             byte @Nullable [] rawPayload,
-            boolean isRefresh)
+            boolean isRefresh,
+            long replay)
             implements Change {
 
         /** The shape of all rows that are only a fix. */
@@ -54,12 +59,23 @@ sealed interface Change {
                 "raw_payload",
                 "shape");
 
-        /** Returns the values of {@link #COLUMNS}. */
+        private static final List<String> REPLAYED_COLUMNS =
+                Stream.concat(COLUMNS.stream(), Stream.of("replay")).toList();
+
+        /** Returns the columns of the message's segment. */
+        List<String> columns() {
+            return segment.replayed() ? REPLAYED_COLUMNS : COLUMNS;
+        }
+
+        /** Returns the values of {@link #columns}. */
         List<@Nullable Object> values() {
             Double lon = location == null ? null : location.lon();
             Double lat = location == null ? null : location.lat();
-            return Arrays.asList(
-                    entity, time, hash, offset, arrived, lon, lat, segment.replayed(), topic, json, rawPayload, shape);
+            return segment.replayed()
+                    ? Arrays.asList(
+                            entity, time, hash, offset, arrived, lon, lat, true, topic, json, rawPayload, shape, replay)
+                    : Arrays.asList(
+                            entity, time, hash, offset, arrived, lon, lat, false, topic, json, rawPayload, shape);
         }
 
         boolean isOnlyFix() {
@@ -68,12 +84,40 @@ sealed interface Change {
 
         Message withTime(Instant other) {
             return new Message(
-                    segment, entity, other, hash, shape, offset, arrived, location, topic, json, rawPayload, isRefresh);
+                    segment,
+                    entity,
+                    other,
+                    hash,
+                    shape,
+                    offset,
+                    arrived,
+                    location,
+                    topic,
+                    json,
+                    rawPayload,
+                    isRefresh,
+                    replay);
+        }
+
+        Message withKind(MessageSegment.Kind kind) {
+            return withSegment(new MessageSegment.Key(segment.day(), segment.rules(), kind));
         }
 
         Message withSegment(MessageSegment.Key other) {
             return new Message(
-                    other, entity, time, hash, shape, offset, arrived, location, topic, json, rawPayload, isRefresh);
+                    other,
+                    entity,
+                    time,
+                    hash,
+                    shape,
+                    offset,
+                    arrived,
+                    location,
+                    topic,
+                    json,
+                    rawPayload,
+                    isRefresh,
+                    replay);
         }
 
         /** Returns the values that are the same in all duplicates of the publication. */
@@ -88,6 +132,7 @@ sealed interface Change {
      * @param hash distinguishes the events of an entity that have the same time
      * @param until the time of the message after the gap in which a late event has happened; null for other events
      * @param json the event as subscribers have received it; null if the event only begins or ends a visit
+     * @param replay the {@linkplain ReplayTable#keyOf key} of the replay that has caused the event
      */
     record Event(
             RecordedEvent details,
@@ -95,7 +140,20 @@ sealed interface Change {
             Instant arrived,
             @Nullable Instant until,
             @Nullable Location location,
-            @Nullable String json)
+            @Nullable String json,
+            long replay)
+            implements Change {}
+
+    /** The tracker has evaluated a replay of an entity for a period. */
+    record Period(String entity, ReplayPeriod details, Instant arrived) implements Change {}
+
+    /**
+     * A request to undo a replay or to erase a range of times, in one partition.
+     *
+     * @param inEvents true for the tracker's copy in {@code events}
+     */
+    record Correction(
+            CorrectionRequest request, TaskHeader partition, boolean inEvents, Instant requested, Instant arrived)
             implements Change {}
 
     /** The tracker has forgotten entities, or {@linkplain Removals#keyOfItem one item} of an entity. */
@@ -104,12 +162,14 @@ sealed interface Change {
     /**
      * A request to delete the history of one entity, or of all entities whose id begins with {@code id}.
      *
+     * @param range the event times to erase
      * @param requested the time of the request; messages that have arrived later are kept
      * @param task the task that has passed the request on to {@code events}; null for the request itself
      */
     record Erasure(
             String id,
             boolean isPrefix,
+            TimeRange range,
             Instant requested,
             Instant arrived,
             @Nullable TaskHeader task) implements Change {

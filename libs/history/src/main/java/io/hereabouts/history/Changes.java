@@ -20,10 +20,13 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -70,10 +73,14 @@ final class Changes {
         try {
             String topic = PublicationBytes.topic(record.value());
             if (topic.equals(TrackerTopics.ERASE)) {
-                return List.of(erasure(record, source.isEvents()));
+                return List.of(erasure(record, source));
             }
             if (topic.equals(TrackerTopics.FORGET)) {
                 return listOf(removal(record, source.isEvents()));
+            }
+            if (source.isEvents() && topic.equals(ReplayPeriod.TOPIC)) {
+                ReplayPeriod period = ReplayPeriod.parse(payloadOf(Framing.decode(record.value(), Publication.class)));
+                return List.of(new Change.Period(entityOf(record), period, Instant.ofEpochMilli(record.timestamp())));
             }
             if (source.isEvents()) {
                 // The results of aggregates are recorded from the publications, if a rule selects them.
@@ -166,10 +173,15 @@ final class Changes {
                 publication.getTopic(),
                 /* json= */ null,
                 /* rawPayload= */ null,
-                /* isRefresh= */ false);
+                /* isRefresh= */ false,
+                replayOf(publication, fix.isLive()));
     }
 
-    private static @Nullable Change message(
+    private long replayOf(Publication publication, boolean isLive) {
+        return isLive ? ReplayTable.NO_ID : ReplayTable.keyOf(ReplayId.of(publication, names));
+    }
+
+    private @Nullable Change message(
             ConsumerRecord<byte[], byte[]> record, Reading reading, List<HistoryRule> all, @Nullable Location location)
             throws UndecodableException {
         boolean lacksPosition = (location == null || location.isNoFix())
@@ -189,20 +201,20 @@ final class Changes {
                 entityOf(record),
                 timeOf(Timestamps.inRange(reading.time())),
                 reading.identity(),
-                shapeOf(publication, location != null),
+                shapeOf(publication.getTopic(), publication.getPayload(), location != null),
                 record.offset(),
                 arrived,
                 location,
                 publication.getTopic(),
                 json == null ? JsonPayloads.textWithNullsOf(payload) : json,
                 json == null ? payload : null,
-                mark == FeedMark.REFRESH);
+                mark == FeedMark.REFRESH,
+                replayOf(publication, reading.isLive()));
     }
 
     /** The result of an aggregate is complete, so it hides the earlier results whatever their fields. */
-    private static int shapeOf(Publication publication, boolean hasFix) {
-        String topic = publication.getTopic();
-        ByteBuffer fields = TrackerTopics.isAggregate(topic) ? ByteBuffer.allocate(0) : publication.getPayload();
+    static int shapeOf(String topic, ByteBuffer payload, boolean hasFix) {
+        ByteBuffer fields = TrackerTopics.isAggregate(topic) ? ByteBuffer.allocate(0) : payload;
         int hash = Values.shapeOf(topic, fields) & Integer.MAX_VALUE;
         return hasFix ? ~hash : hash;
     }
@@ -226,8 +238,7 @@ final class Changes {
                 TrackerTopics.isExpiry(request) ? decidedAt : Instant.ofEpochMilli(record.timestamp()));
     }
 
-    private static @Nullable Change event(ConsumerRecord<byte[], byte[]> record)
-            throws UndecodableException, IOException {
+    private @Nullable Change event(ConsumerRecord<byte[], byte[]> record) throws UndecodableException, IOException {
         Publication publication = Framing.decode(record.value(), Publication.class);
         byte[] payload = payloadOf(publication);
         if (!(JsonMappers.WITH_PAYLOADS.readTree(payload) instanceof ObjectNode members)) {
@@ -255,8 +266,9 @@ final class Changes {
                 JsonPayloads.textOf(payload),
                 () -> members.remove(List.of("payload", "properties")).toString());
         // If an entity is forgotten and replayed again, the tracker repeats its events with new publication ids.
+        String replay = ReplayId.of(publication, names);
         String identity = event.replayed()
-                ? publication.getTopic() + '\0' + event.geofence() + '\0' + members.path("location")
+                ? replay + publication.getTopic() + '\0' + event.geofence() + '\0' + members.path("location")
                 : event.id();
         return new Change.Event(
                 event,
@@ -264,23 +276,33 @@ final class Changes {
                 Instant.ofEpochMilli(record.timestamp()),
                 optionalTime(members, "until"),
                 locationOf(publication),
-                TrackerTopics.isEvent(publication.getTopic()) ? json : null);
+                TrackerTopics.isEvent(publication.getTopic()) ? json : null,
+                ReplayTable.keyOf(replay));
     }
 
     private static @Nullable Instant optionalTime(ObjectNode members, String name) throws UndecodableException {
         return members.has(name) ? timeOf(Timestamps.parse(members.path(name).asText())) : null;
     }
 
-    private static Change erasure(ConsumerRecord<byte[], byte[]> record, boolean isFromTracker)
+    private static Change erasure(ConsumerRecord<byte[], byte[]> record, RecordedTopic source)
             throws UndecodableException {
         Publication request = Framing.decode(record.value(), Publication.class);
+        Instant arrived = Instant.ofEpochMilli(record.timestamp());
+        Instant requested = source.isEvents() ? Instant.ofEpochMilli(request.getEventTime()) : arrived;
+        TaskHeader task = source.isEvents() ? TaskHeader.of(record.headers()) : null;
+        CorrectionRequest correction = CorrectionRequest.of(request);
+        if (correction != null) {
+            TaskHeader partition = task != null ? task : new TaskHeader(record.partition(), source.partitions());
+            return new Change.Correction(correction, partition, source.isEvents(), requested, arrived);
+        }
         boolean isPrefix = Keys.isForgetPrefix(record.key());
         return new Change.Erasure(
                 isPrefix ? new String(payloadOf(request), UTF_8) : entityOf(record),
                 isPrefix,
-                Instant.ofEpochMilli(isFromTracker ? request.getEventTime() : record.timestamp()),
-                Instant.ofEpochMilli(record.timestamp()),
-                isFromTracker ? TaskHeader.of(record.headers()) : null);
+                TimeRange.ALL,
+                requested,
+                arrived,
+                task);
     }
 
     private static String entityOf(ConsumerRecord<byte[], byte[]> record) {

@@ -1,19 +1,20 @@
 package io.hereabouts.history;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.hereabouts.history.Change.Erasure;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.schemas.kafka.TaskHeader;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Carries out requests to erase history. The requests are also stored, because Kafka still has the erased messages, and
@@ -26,6 +27,13 @@ final class Erasures {
 
     private static final int REQUESTS_PER_STEP = 100;
 
+    private static final String COLUMNS = "entity, is_prefix, requested, first_time, end_time";
+
+    /** Tests whether a request has erased a row that was known since one time, and that has another event time. */
+    private interface Erased {
+        boolean test(String entity, Instant knownSince, Instant time);
+    }
+
     private Erasures() {}
 
     /** Stores requests, deletes their events and visits, and begins to {@linkplain #deleteSome delete} messages. */
@@ -33,11 +41,14 @@ final class Erasures {
         sql.dialect().allowLongStatements(sql);
         List<Erasure> pending = new ArrayList<>();
         for (Erasure request : requests) {
+            boolean isWhole = request.range().equals(TimeRange.ALL);
             int stored = sql.update(
-                    "INSERT INTO erasures VALUES (?, ?, ?, true) ON CONFLICT DO NOTHING",
+                    "INSERT INTO erasures VALUES (?, ?, ?, true, ?, ?) ON CONFLICT DO NOTHING",
                     request.requested(),
                     request.id(),
-                    request.isPrefix());
+                    request.isPrefix(),
+                    isWhole ? null : request.range().from(),
+                    isWhole ? null : request.range().to());
             // The request in publications is never skipped, because earlier messages may have been written after its
             // copy.
             if (stored > 0 || request.task() == null) {
@@ -47,11 +58,13 @@ final class Erasures {
                 List<String> moving = erasedIds(sql, "moving_geofences", "moving_entity", request, request.task());
                 // The ids must stay for withoutErasedEncounters, although no row will refer to them any more.
                 EventTables.markMoving(sql, Maps.toMap(moving, id -> request.arrived()));
-                for (String table : List.of("events", "visits")) {
+                for (String table : List.of("events", "replaced_events", "visits", "replayed_visits")) {
                     eraseRows(sql, table, "entity", erasedIds(sql, table, "entity", request, request.task()), request);
                     // An encounter with a moving geofence reveals where that entity was. A visit to a site does not.
                     eraseRows(sql, table, "geofence", moving, request);
                 }
+                List<String> replayed = erasedIds(sql, "replay_periods", "entity", request, request.task());
+                eraseRows(sql, "replay_periods", "entity", replayed, request);
             }
         }
         setPending(sql, pending, true);
@@ -61,10 +74,10 @@ final class Erasures {
     /** Deletes some messages of the pending requests. Returns false if no request was pending. */
     static boolean deleteSome(Sql sql) throws SQLException {
         List<Erasure> requests = sql.list(
-                new Select("entity, is_prefix, requested", "erasures")
+                new Select(COLUMNS, "erasures")
                         .where("is_pending")
                         .then("ORDER BY requested, entity LIMIT " + REQUESTS_PER_STEP),
-                row -> new Erasure(row.getString(1), row.getBoolean(2), sql.time(row, 3), sql.time(row, 3), null));
+                row -> read(sql, row));
         if (requests.isEmpty()) {
             return false;
         }
@@ -80,13 +93,28 @@ final class Erasures {
                     return true;
                 }
                 deleted = sql.batch(
-                        sql.dialect().deleteAtMost(limit, segment.table(), "entity BETWEEN ? AND ? AND arrived <= ?"),
+                        sql.dialect()
+                                .deleteAtMost(
+                                        limit,
+                                        segment.table(),
+                                        "entity BETWEEN ? AND ? AND time >= ? AND time < ? AND arrived <= ?"),
                         requests,
-                        request -> List.of(request.id(), request.lastId(), request.requested()));
+                        request -> List.of(
+                                request.id(),
+                                request.lastId(),
+                                request.range().from(),
+                                request.range().to(),
+                                request.requested()));
                 total += deleted;
             } while (deleted >= limit);
         }
         return true;
+    }
+
+    private static Erasure read(Sql sql, ResultSet row) throws SQLException {
+        Instant from = sql.optionalTime(row, 4);
+        TimeRange range = from == null ? TimeRange.ALL : new TimeRange(from, sql.time(row, 5));
+        return new Erasure(row.getString(1), row.getBoolean(2), range, sql.time(row, 3), sql.time(row, 3), null);
     }
 
     private static void setPending(Sql sql, List<Erasure> requests, boolean isPending) throws SQLException {
@@ -112,10 +140,19 @@ final class Erasures {
 
     private static void eraseRows(Sql sql, String table, String column, List<String> ids, Erasure request)
             throws SQLException {
-        sql.batch(
-                "DELETE FROM " + table + " WHERE " + column + " = ? AND arrived <= ?",
-                ids,
-                id -> List.of(id, request.arrived()));
+        String delete = "DELETE FROM " + table + " WHERE " + column + " = ? AND arrived <= ?";
+        TimeRange range = request.range();
+        if (range.equals(TimeRange.ALL)) {
+            sql.batch(delete, ids, id -> List.of(id, request.arrived()));
+            return;
+        }
+        String isInRange = switch (table) {
+            // A visit that has not ended stays, because its exit would store it again.
+            case "visits", "replayed_visits" -> "exited >= ? AND entered < ?";
+            case "replay_periods" -> "first_time >= ? AND last_time < ?";
+            default -> "time >= ? AND time < ?";
+        };
+        sql.batch(delete + " AND " + isInRange, ids, id -> List.of(id, request.arrived(), range.from(), range.to()));
     }
 
     /**
@@ -123,12 +160,13 @@ final class Erasures {
      * usually an exit, follows the request, because another task of the tracker has the entity of the event.
      */
     static List<Event> withoutErasedEncounters(Sql sql, List<Event> events) throws SQLException {
-        BiPredicate<String, Instant> isErased =
-                erasedAfter(sql, Collections.min(Lists.transform(events, Erasures::began)));
+        Erased isErased = erasedAfter(sql, Collections.min(Lists.transform(events, Erasures::began)));
         List<Event> kept = new ArrayList<>();
         for (Event event : events) {
             String geofence = event.details().geofence();
-            if (geofence == null || !isErased.test(geofence, began(event)) || !isMoving(sql, geofence)) {
+            if (geofence == null
+                    || !isErased.test(geofence, began(event), event.details().time())
+                    || !isMoving(sql, geofence)) {
                 kept.add(event);
             }
         }
@@ -147,10 +185,9 @@ final class Erasures {
 
     /** Returns the messages that no later request has erased. */
     static List<Message> withoutErased(Sql sql, List<Message> messages) throws SQLException {
-        BiPredicate<String, Instant> isErased =
-                erasedAfter(sql, Collections.min(Lists.transform(messages, Erasures::knownSince)));
+        Erased isErased = erasedAfter(sql, Collections.min(Lists.transform(messages, Erasures::knownSince)));
         return messages.stream()
-                .filter(message -> !isErased.test(message.entity(), knownSince(message)))
+                .filter(message -> !isErased.test(message.entity(), knownSince(message), message.time()))
                 .toList();
     }
 
@@ -159,22 +196,21 @@ final class Erasures {
         return message.isOnlyFix() && !message.segment().replayed() ? message.time() : message.arrived();
     }
 
-    /** Returns a test of whether an entity was erased after a time, which must not be before {@code earliest}. */
-    private static BiPredicate<String, Instant> erasedAfter(Sql sql, Instant earliest) throws SQLException {
-        Map<String, Instant> byId = new HashMap<>();
-        Map<String, Instant> byPrefix = new HashMap<>();
-        Select later = new Select("entity, is_prefix, requested", "erasures")
-                .where("requested > ?", earliest)
-                .then("ORDER BY requested");
-        sql.scan(later, row -> {
-            (row.getBoolean(2) ? byPrefix : byId).put(row.getString(1), sql.time(row, 3));
-            return true;
-        });
-        if (byId.isEmpty() && byPrefix.isEmpty()) {
-            return (entity, time) -> false;
+    /** Returns a test of the requests after a time, before which no tested row must have been known. */
+    private static Erased erasedAfter(Sql sql, Instant earliest) throws SQLException {
+        List<Erasure> later =
+                sql.list(new Select(COLUMNS, "erasures").where("requested > ?", earliest), row -> read(sql, row));
+        if (later.isEmpty()) {
+            return (entity, knownSince, time) -> false;
         }
-        return (entity, time) -> time.isBefore(byId.getOrDefault(entity, Instant.MIN))
-                || byPrefix.entrySet().stream()
-                        .anyMatch(each -> entity.startsWith(each.getKey()) && time.isBefore(each.getValue()));
+        ListMultimap<String, Erasure> byId = ArrayListMultimap.create();
+        ListMultimap<String, Erasure> byPrefix = ArrayListMultimap.create();
+        later.forEach(request -> (request.isPrefix() ? byPrefix : byId).put(request.id(), request));
+        return (entity, knownSince, time) -> Stream.concat(
+                        byId.get(entity).stream(),
+                        byPrefix.keySet().stream().filter(entity::startsWith).flatMap(id -> byPrefix.get(id).stream()))
+                .anyMatch(request -> knownSince.isBefore(request.requested())
+                        && !time.isBefore(request.range().from())
+                        && time.isBefore(request.range().to()));
     }
 }

@@ -33,8 +33,8 @@ final class EventTables {
         List<Event> events = Erasures.withoutErasedEncounters(sql, all);
         String insert = """
                 INSERT INTO events (entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,
-                    distance, reason, replayed, late, arrived, excerpt, payload)
-                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                    distance, reason, replayed, late, arrived, excerpt, payload, replay)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""";
         sql.batch(insert, events.stream().filter(event -> event.json() != null).toList(), EventTables::eventRow);
         VisitTable.apply(sql, events);
@@ -72,7 +72,8 @@ final class EventTables {
                 event.late(),
                 change.arrived(),
                 event.payload(),
-                change.json());
+                change.json(),
+                change.replay());
     }
 
     /**
@@ -103,7 +104,9 @@ final class EventTables {
     /** Deletes like {@link #deleteExpired}, among the rows that arrived between two full hours. */
     static boolean deleteSome(Sql sql, Instant from, Instant before) throws SQLException {
         String arrived = "arrived >= ? AND arrived < ?";
-        return delete(sql, "events", arrived, from, before)
+        return delete(sql, "replaced_events", arrived, from, before)
+                || delete(sql, "replayed_visits", arrived, from, before)
+                || delete(sql, "events", arrived, from, before)
                 || delete(sql, "visits", arrived + " AND (exited IS NOT NULL OR replayed)", from, before)
                 || sql.update("DELETE FROM event_sizes WHERE " + arrived, from, before) > 0;
     }

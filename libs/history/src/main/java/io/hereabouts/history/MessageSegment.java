@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  *
  * @param filters the topic filters that the messages have matched
  * @param hasShapes whether the table has the column {@code shape}, which version 4.0.0 lacked
+ * @param hasReplayIds whether the table has the column {@code replay}, which the replays of version 4.2.0 lacked
  * @param first the earliest event time in the table
  * @param last the latest event time in the table
  */
@@ -26,6 +27,7 @@ record MessageSegment(
         List<TopicFilter> filters,
         Kind kind,
         boolean hasShapes,
+        boolean hasReplayIds,
         Instant first,
         Instant last,
         Instant lastArrived) {
@@ -39,11 +41,23 @@ record MessageSegment(
         /** Replays are kept apart, so that a live segment covers few event times, and most queries can skip it. */
         REPLAYED,
 
+        /** The replayed messages that a later replay has replaced. No query reads them; see {@link ReplayedMessages}. */
+        REPLACED,
+
         /** The items of HTTP feeds, each reading with its first arrival. */
         FEED,
 
         /** Further arrivals of the readings of feeds. Past states and levels read them; see {@link FeedArrivals}. */
         FEED_DUPLICATES;
+
+        boolean isReplayed() {
+            return this == REPLAYED || this == REPLACED;
+        }
+
+        /** Returns whether a table of this kind can have a reading several times, and so has no key. */
+        boolean hasDuplicates() {
+            return this == FEED_DUPLICATES || this == REPLACED;
+        }
 
         boolean isOfFeed() {
             return this == FEED || this == FEED_DUPLICATES;
@@ -71,7 +85,7 @@ record MessageSegment(
         }
 
         boolean replayed() {
-            return kind == Kind.REPLAYED;
+            return kind.isReplayed();
         }
 
         /** Returns whether these are positions that a rule selects too. */
@@ -85,8 +99,8 @@ record MessageSegment(
 
         /** Returns a text that identifies the segment, and that orders segments by their day. */
         String name() {
-            return LocalDate.ofEpochDay(day) + " " + kind.name().toLowerCase(Locale.ROOT) + " with shapes "
-                    + Sha256.shortHex(filters());
+            return LocalDate.ofEpochDay(day) + " " + kind.name().toLowerCase(Locale.ROOT)
+                    + (replayed() ? " with ids " : " with shapes ") + Sha256.shortHex(filters());
         }
     }
 
@@ -96,37 +110,39 @@ record MessageSegment(
 
     /** Returns the segments that may have readings with these event times, ordered by their earliest event time. */
     static List<MessageSegment> during(Sql sql, TimeRange range) throws SQLException {
-        return where(sql, "kind <> 'FEED_DUPLICATES' AND " + OVERLAPS, range.from(), range.to());
+        return where(sql, "kind NOT IN ('FEED_DUPLICATES', 'REPLACED') AND " + OVERLAPS, range.from(), range.to());
     }
 
     /** Returns the segments that may have any arrival of a reading with these event times, including duplicates. */
     static List<MessageSegment> withDuplicatesDuring(Sql sql, TimeRange range) throws SQLException {
-        return where(sql, OVERLAPS, range.from(), range.to());
+        return where(sql, "kind <> 'REPLACED' AND " + OVERLAPS, range.from(), range.to());
     }
 
     /** Returns the segments that a past state reads: those of feeds by their arrivals, and others by event times. */
     static List<MessageSegment> ofStateDuring(Sql sql, TimeRange range) throws SQLException {
         String condition = "CASE WHEN kind IN ('FEED', 'FEED_DUPLICATES') THEN last_arrived >= ? AND first_arrived < ?"
-                + " ELSE " + OVERLAPS + " END";
+                + " ELSE kind <> 'REPLACED' AND " + OVERLAPS + " END";
         return where(sql, condition, range.from(), range.to(), range.from(), range.to());
     }
 
     private static List<MessageSegment> where(Sql sql, String condition, Object... values) throws SQLException {
-        String columns = "id, topic_filters, replayed, kind, has_shapes, first_time, last_time, last_arrived";
+        String columns =
+                "id, topic_filters, replayed, kind, has_shapes, first_time, last_time, last_arrived, has_replay_ids";
         return sql.list(
                 new Select(columns, "segments").where(condition, values).then("ORDER BY first_time"),
                 row -> new MessageSegment(
                         row.getLong(1),
                         row.getString(2).lines().map(TopicFilter::parse).toList(),
-                        row.getBoolean(3) ? Kind.REPLAYED : Kind.valueOf(row.getString(4)),
+                        row.getBoolean(3) && !row.getBoolean(9) ? Kind.REPLAYED : Kind.valueOf(row.getString(4)),
                         row.getBoolean(5),
+                        row.getBoolean(9),
                         sql.time(row, 6),
                         sql.time(row, 7),
                         sql.time(row, 8)));
     }
 
     boolean replayed() {
-        return kind == Kind.REPLAYED;
+        return kind.isReplayed();
     }
 
     boolean isOfFeed() {

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Writes the {@link MessageSegment}s. Each reading is in exactly one segment, that of its latest arrival. A replay does
- * not replace a reading that has arrived live, and the items of feeds follow {@link FeedArrivals}. Stateless.
+ * not replace a reading that has arrived live. Replays follow {@link ReplayedMessages}, and the items of feeds
+ * follow {@link FeedArrivals}. Stateless.
  */
 final class MessageTables {
 
@@ -26,6 +27,23 @@ final class MessageTables {
 
     static void insert(Sql sql, List<Message> messages) throws SQLException {
         List<Message> kept = StoredFixes.withKeepOfPositions(sql, Erasures.withoutErased(sql, messages));
+        List<Message> replayed =
+                kept.stream().filter(message -> message.segment().replayed()).toList();
+        if (replayed.isEmpty()) {
+            insertShown(sql, kept);
+            return;
+        }
+        replayed = ReplayTable.withoutUndone(sql, replayed);
+        Stream<Message> live =
+                kept.stream().filter(message -> !message.segment().replayed());
+        insertShown(
+                sql,
+                Stream.concat(live, ReplayedMessages.replace(sql, replayed).stream())
+                        .toList());
+        ReplayTable.add(sql, replayed);
+    }
+
+    private static void insertShown(Sql sql, List<Message> kept) throws SQLException {
         insertAll(sql, kept.stream().filter(message -> !message.isOnlyFix()));
         List<Message> fixes = kept.stream().filter(Message::isOnlyFix).toList();
         if (!fixes.isEmpty()) {
@@ -33,7 +51,7 @@ final class MessageTables {
         }
     }
 
-    private static void insertAll(Sql sql, Stream<Message> messages) throws SQLException {
+    static void insertAll(Sql sql, Stream<Message> messages) throws SQLException {
         Map<MessageSegment.Key, List<Message>> bySegment = messages.collect(Collectors.groupingBy(Message::segment));
         // The days are written in order, so that the later of two duplicates remains.
         for (MessageSegment.Key key : bySegment.keySet().stream()
@@ -58,7 +76,7 @@ final class MessageTables {
         long id = findOrCreate(sql, key, messages.get(0));
         long bytes = sql.dialect().load(sql, id, messages);
         List<Instant> times = Lists.transform(rows, Message::time);
-        if (key.kind() != Kind.FEED_DUPLICATES) {
+        if (!key.kind().hasDuplicates()) {
             TimeRange range =
                     new TimeRange(Collections.min(times), Collections.max(times).plusMillis(1));
             deleteDuplicates(sql, key, id, range, messages);
@@ -106,7 +124,8 @@ final class MessageTables {
         }
         int inserted = sql.update(
                 "INSERT INTO segments (name, topic_filters, replayed, kind, first_time, last_time, first_arrived,"
-                        + " last_arrived, has_shapes) VALUES (?, ?, ?, ?, ?, ?, ?, ?, true) ON CONFLICT DO NOTHING",
+                        + " last_arrived, has_shapes, has_replay_ids) VALUES (?, ?, ?, ?, ?, ?, ?, ?, true, ?)"
+                        + " ON CONFLICT DO NOTHING",
                 key.name(),
                 key.filters(),
                 key.replayed(),
@@ -114,7 +133,8 @@ final class MessageTables {
                 any.time(),
                 any.time(),
                 any.arrived(),
-                any.arrived());
+                any.arrived(),
+                key.replayed());
         long id = sql.number(find);
         if (inserted > 0) {
             create(sql, MessageSegment.table(id), key.kind());
@@ -123,11 +143,18 @@ final class MessageTables {
     }
 
     static void create(Sql sql, String table, Kind kind) throws SQLException {
-        if (kind == Kind.FEED_DUPLICATES) {
+        if (kind.hasDuplicates()) {
             sql.dialect().createSegmentOfDuplicates(sql, table);
             sql.update("CREATE INDEX %1$s_by_reading ON %1$s (entity, time, hash, arrived)".formatted(table));
         } else {
             sql.dialect().createSegment(sql, table);
+        }
+        if (kind.isReplayed()) {
+            sql.update("ALTER TABLE " + table + " ADD COLUMN replay bigint");
+            sql.update("CREATE INDEX %1$s_by_replay ON %1$s (replay)".formatted(table));
+        }
+        if (kind == Kind.REPLACED) {
+            return;
         }
         String order = kind.isOfFeed() ? "time, arrived, kafka_offset" : "time, kafka_offset";
         sql.update("CREATE INDEX %1$s_by_shape ON %1$s (entity, shape, %2$s)".formatted(table, order));

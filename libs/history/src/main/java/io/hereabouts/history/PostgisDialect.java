@@ -199,7 +199,7 @@ final class PostgisDialect implements Dialect {
     }
 
     private static void copy(Sql sql, String table, Collection<Message> messages) throws SQLException {
-        copy(sql, table, Message.COLUMNS, out -> {
+        copy(sql, table, messages.iterator().next().columns(), out -> {
             for (Message message : messages) {
                 out.accept(message.values());
             }

@@ -232,7 +232,11 @@ public final class Recorder implements HealthCheck, AutoCloseable {
         Duration inKafka = Collections.max(List.of(
                 TopicAdmin.retentionOf(admin, current.publications(), current.retention()),
                 TopicAdmin.retentionOf(admin, current.events(), current.retention())));
-        database.write(sql -> Erasures.expire(sql, now.minus(inKafka.plusDays(config.keepEventsDays()))));
+        Instant forgotten = now.minus(inKafka.plusDays(config.keepEventsDays()));
+        database.write(sql -> {
+            Erasures.expire(sql, forgotten);
+            ReplayTable.expire(sql, forgotten);
+        });
     }
 
     private void limitSize() throws HistoryException {
@@ -259,7 +263,7 @@ public final class Recorder implements HealthCheck, AutoCloseable {
     }
 
     static void finishErasures(HistoryDatabase database) throws HistoryException {
-        writeUntilDone(database, Erasures::deleteSome);
+        writeUntilDone(database, sql -> Erasures.deleteSome(sql) || ReplayedMessages.undoSome(sql));
     }
 
     static void deleteExpired(HistoryDatabase database, Instant now) throws HistoryException {

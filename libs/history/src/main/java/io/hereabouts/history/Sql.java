@@ -49,7 +49,7 @@ record Sql(Connection connection, Dialect dialect, BooleanSupplier isOverdue) {
     }
 
     /** Runs a statement, and returns the number of rows that it has changed. */
-    int update(String text, Object... parameters) throws SQLException {
+    int update(String text, @Nullable Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(text)) {
             bind(statement, Arrays.asList(parameters));
             statement.execute();

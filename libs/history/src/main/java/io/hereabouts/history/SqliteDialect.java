@@ -195,13 +195,17 @@ final class SqliteDialect implements Dialect {
     }
 
     private static void insert(Sql sql, String table, List<Message> messages, int rowsPerInsert) throws SQLException {
-        String row = Sql.placeholders(Message.COLUMNS.size());
+        if (messages.isEmpty()) {
+            return;
+        }
+        List<String> columns = messages.getFirst().columns();
+        String row = Sql.placeholders(columns.size());
         sql.batch(
-                "INSERT OR REPLACE INTO " + table + " (" + String.join(", ", Message.COLUMNS) + ") VALUES "
+                "INSERT OR REPLACE INTO " + table + " (" + String.join(", ", columns) + ") VALUES "
                         + String.join(", ", Collections.nCopies(rowsPerInsert, row)),
                 Lists.partition(messages, rowsPerInsert),
                 rows -> {
-                    List<@Nullable Object> values = new ArrayList<>(rowsPerInsert * Message.COLUMNS.size());
+                    List<@Nullable Object> values = new ArrayList<>(rowsPerInsert * columns.size());
                     rows.forEach(message -> values.addAll(message.values()));
                     return values;
                 });

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,16 +52,24 @@ final class VisitTable {
                     WHEN NOT ? THEN visits.entered
                     WHEN visits.arrived < excluded.exited THEN visits.arrived
                     ELSE excluded.exited END""", events, VisitTable::row);
-        // A replay of a device's own log repeats the visits that the device has reported live.
-        sql.batch(
-                """
+        List<Event> replayed =
+                events.stream().filter(event -> event.details().replayed()).toList();
+        ReplayedVisits.store(sql, replayed);
+        deleteIfLive(sql, replayed, event -> row(event).subList(0, 4));
+    }
+
+    /**
+     * Deletes the replayed visits that repeat a live visit, as those from a device's own log do.
+     *
+     * @param key returns the entity, the time of entering, the geofence and the collection of a visit
+     */
+    static <T> void deleteIfLive(Sql sql, List<T> visits, Function<T, List<?>> key) throws SQLException {
+        sql.batch("""
                 DELETE FROM visits WHERE entity = ? AND entered = ? AND geofence = ? AND collection = ? AND replayed
                 AND EXISTS (SELECT 1 FROM visits live WHERE NOT live.replayed AND live.entity = visits.entity
                     AND live.geofence = visits.geofence AND live.collection = visits.collection
                     AND (live.entered <= visits.entered OR live.entered < visits.exited)
-                    AND (live.exited IS NULL OR live.exited > visits.entered))""",
-                events.stream().filter(event -> event.details().replayed()).toList(),
-                event -> row(event).subList(0, 4));
+                    AND (live.exited IS NULL OR live.exited > visits.entered))""", visits, key);
     }
 
     private static List<?> row(Event change) {

@@ -299,7 +299,7 @@ abstract class HistoryContract {
         MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), NOON, Kind.LIVE);
         List<Change.Message> messages = IntStream.rangeClosed(0, SnapshotSearch.MAX_ENTITIES)
                 .mapToObj(n ->
-                        new Change.Message(segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null, false))
+                        new Change.Message(segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null, false, 0))
                 .toList();
         database.write(sql -> MessageTables.insert(sql, messages));
         MessageSelection all = new MessageSelection(new TimeRange(NOON, minute(1)), null, null, null);
@@ -1516,7 +1516,7 @@ abstract class HistoryContract {
     private static Change.Message messageAt(Instant time, boolean isReplayed) {
         MessageSegment.Key segment =
                 MessageSegment.Key.of(List.of(FLEET), time, isReplayed ? Kind.REPLAYED : Kind.LIVE);
-        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null, false);
+        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null, false, 0);
     }
 
     @Test

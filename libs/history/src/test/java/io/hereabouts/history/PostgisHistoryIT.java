@@ -66,14 +66,15 @@ class PostgisHistoryIT extends HistoryContract {
                 .forEach(i -> log.add(NOON, VAN, Publications.fix("fleet/7", NOON, 1, "1")));
         log.recordWith(FLEET);
         FutureTask<Boolean> allVans = new FutureTask<>(() -> {
-            database.write(sql -> Erasures.apply(sql, List.of(new Change.Erasure("van/", true, NOON, NOON, null))));
+            database.write(sql ->
+                    Erasures.apply(sql, List.of(new Change.Erasure("van/", true, TimeRange.ALL, NOON, NOON, null))));
             return true;
         });
         String waiting =
                 "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
 
         database.write(sql -> {
-            Erasures.apply(sql, List.of(new Change.Erasure("van/1", false, NOON, NOON, null)));
+            Erasures.apply(sql, List.of(new Change.Erasure("van/1", false, TimeRange.ALL, NOON, NOON, null)));
             new Thread(allVans).start();
             await().atMost(Duration.ofMinutes(1)).until(() -> postgis.sql(waiting), "1"::equals);
         });

@@ -2,6 +2,7 @@ package io.hereabouts.schemas.mqtt;
 
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
+import java.util.List;
 
 /**
  * The user property {@code replayed}, whose value {@code true} marks a publication as replayed history. Every
@@ -15,6 +16,13 @@ public final class ReplayedProperty {
 
     public static UserProperty mark(UserPropertyNames names) {
         return new UserProperty(names.replayed(), TRUE);
+    }
+
+    /** Returns the mark, followed by the property of a {@link ReplayId} unless that is {@link ReplayId#NONE}. */
+    public static List<UserProperty> marks(String replay, UserPropertyNames names) {
+        return replay.equals(ReplayId.NONE)
+                ? List.of(mark(names))
+                : List.of(mark(names), new UserProperty(names.replayId(), replay));
     }
 
     /** Returns whether a publisher may send this value, which is the case for {@code true} and {@code false}. */

@@ -30,6 +30,7 @@ public final class UserPropertyNames {
     private final String location;
     private final String eventTime;
     private final String replayed;
+    private final String replayId;
     private final String will;
     private final String geofence;
     private final String neighborhoodId;
@@ -55,6 +56,7 @@ public final class UserPropertyNames {
         this.location = prefix + "location";
         this.eventTime = prefix + "event-time";
         this.replayed = prefix + "replayed";
+        this.replayId = prefix + "replay-id";
         this.will = prefix + "will";
         this.geofence = prefix + "geofence";
         this.neighborhoodId = prefix + "neighborhood-id";
@@ -90,6 +92,11 @@ public final class UserPropertyNames {
     /** Returns the name of the PUBLISH property that marks replayed history; see {@link ReplayedProperty}. */
     public String replayed() {
         return replayed;
+    }
+
+    /** Returns the name of the PUBLISH property with the {@link ReplayId} of a replayed message. */
+    public String replayId() {
+        return replayId;
     }
 
     /** Returns the name of the PUBLISH property whose value {@code true} marks the will of another broker's client. */
@@ -187,7 +194,7 @@ public final class UserPropertyNames {
 
     /** Returns the names of all properties of a PUBLISH that an edge acts on. */
     public List<String> setByPublishers() {
-        return List.of(entity, location, eventTime, replayed, will, geofence);
+        return List.of(entity, location, eventTime, replayed, replayId, will, geofence);
     }
 
     /** Returns the names that publishers cannot set, because subscribers and sinks rely on Hereabouts to set them. */

@@ -124,7 +124,8 @@ public final class EntityAlarms {
             OpenAlarms ofSpan = openReplayed(name, newest, newest.getTime(), place);
             change.apply(rule, ofSpan);
             changed |= ofSpan.hasChanged();
-            spans.add(new ReplayedAlarms(newest.getSince(), newest.getTime(), ofSpan.toRecords(), newest.getTopics()));
+            spans.add(new ReplayedAlarms(
+                    newest.getSince(), newest.getTime(), ofSpan.toRecords(), newest.getTopics(), newest.getReplay()));
         }
         return new AlarmTrack(name, track.getTime(), open.toRecords(), track.getTopics(), track.getGaps(), spans);
     }
@@ -152,6 +153,19 @@ public final class EntityAlarms {
 
     Collection<Alarm> onState() {
         return Collections2.filter(all(), alarm -> alarm.rule().testsState());
+    }
+
+    public boolean hasAlarmsOnState() {
+        return !onState().isEmpty();
+    }
+
+    /** Returns the names of the current alarms whose tracks pass a test. */
+    public List<String> namesOfAlarms(Predicate<AlarmTrack> test) {
+        return all().stream()
+                .map(this::trackOf)
+                .filter(test)
+                .map(AlarmTrack::getRule)
+                .toList();
     }
 
     private @Nullable AlarmRule ruleOf(AlarmTrack track) {

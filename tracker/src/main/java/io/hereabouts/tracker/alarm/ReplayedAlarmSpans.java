@@ -27,12 +27,17 @@ public final class ReplayedAlarmSpans {
     private static final ReplayedSpans<ReplayedAlarms> SPANS = new ReplayedSpans<>(
             ReplayedAlarms::getSince,
             ReplayedAlarms::getTime,
-            (span, since) -> new ReplayedAlarms(since, span.getTime(), span.getAlarms(), span.getTopics()));
+            ReplayedAlarms::getReplay,
+            (span, since) ->
+                    new ReplayedAlarms(since, span.getTime(), span.getAlarms(), span.getTopics(), span.getReplay()));
 
     private final EntityAlarms alarms;
+    private final String replay;
     private final AlarmCondition.Budget budget = new AlarmCondition.Budget();
 
-    public ReplayedAlarmSpans(EntityAlarms alarms) {
+    /** @param replay the id of the replay whose messages are tested */
+    public ReplayedAlarmSpans(EntityAlarms alarms, String replay) {
+        this.replay = replay;
         this.alarms = alarms;
     }
 
@@ -65,30 +70,43 @@ public final class ReplayedAlarmSpans {
                 OpenAlarms open = alarms.openReplayed(rule.name(), before, time, place);
                 open.test(alarm, state, OptionalLong.of(time));
                 if (open.hasChanged()) {
-                    addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), before.getTopics()));
+                    addSpan(
+                            track,
+                            index,
+                            new ReplayedAlarms(time, time, open.toRecords(), before.getTopics(), before.getReplay()));
                 }
             }
         }
     }
 
-    private static ReplayedAlarms spanAt(AlarmTrack track, int index, long time) {
+    private ReplayedAlarms spanAt(AlarmTrack track, int index, long time) {
         return index < 0
-                ? new ReplayedAlarms(time, time, List.of(), List.of())
+                ? new ReplayedAlarms(time, time, List.of(), List.of(), replay)
                 : track.getReplayed().get(index);
     }
 
     private void addSpan(AlarmTrack track, int before, ReplayedAlarms span) {
         List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
         SPANS.add(spans, before, span, alarms.budget());
-        alarms.put(new AlarmTrack(
-                track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans));
+        alarms.put(withSpans(track, spans));
+    }
+
+    private static AlarmTrack withSpans(AlarmTrack track, List<ReplayedAlarms> spans) {
+        return new AlarmTrack(
+                track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans);
+    }
+
+    /** Returns the track without the spans that a message displaces. It is stored only if the rule tests the message. */
+    private AlarmTrack vacated(AlarmTrack track, long time) {
+        List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
+        return SPANS.vacate(spans, time, replay) ? withSpans(track, spans) : track;
     }
 
     private void apply(Alarm alarm, MessageContent message, Values values) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
         long time = fix == null ? report.reading().time() : fix.getTime();
-        AlarmTrack track = alarms.trackOf(alarm);
+        AlarmTrack track = vacated(alarms.trackOf(alarm), time);
         int index = SPANS.indexAt(track.getReplayed(), time);
         ReplayedAlarms before = spanAt(track, index, time);
         boolean matches = alarm.rule().topic().matches(report.topic());
@@ -109,7 +127,7 @@ public final class ReplayedAlarmSpans {
         }
         if (isTested || open.hasChanged()) {
             List<AlarmTopic> recent = isTested ? topics.after() : before.getTopics();
-            addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), recent));
+            addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), recent, replay));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.entity;
 
+import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.TrackedEntityBytes;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -62,6 +64,7 @@ public final class EntityStore implements AutoCloseable {
     private final EntityCache cache;
     private final EntityQuota quota;
     private final DeletionListener listener;
+    private final Consumer<String> onUndo;
     private final Map<String, Usage> usageByOwner = new HashMap<>();
 
     /** The incomplete requests to forget entities, each with the id at which it continues. */
@@ -73,9 +76,15 @@ public final class EntityStore implements AutoCloseable {
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the decoded entities of all stores that share the quota
+     * @param onUndo receives each entity that remains after the undo of a replay has changed its state
      */
     public EntityStore(
-            KeyValueStore<String, byte[]> store, EntityQuota quota, long cacheBytes, DeletionListener listener) {
+            KeyValueStore<String, byte[]> store,
+            EntityQuota quota,
+            long cacheBytes,
+            DeletionListener listener,
+            Consumer<String> onUndo) {
+        this.onUndo = onUndo;
         this.store = store;
         this.cache = new EntityCache(() -> cacheBytes / Math.max(1, quota.tasks()), store::putAll);
         this.quota = quota;
@@ -85,7 +94,7 @@ public final class EntityStore implements AutoCloseable {
             all.forEachRemaining(entry -> {
                 if (entry.key.startsWith(ForgetRequest.KEY_PREFIX)) {
                     ForgetRequest request = ForgetRequest.ofStored(entry.key, entry.value);
-                    forgetting.put(request, request.prefix());
+                    forgetting.put(request, request.scope());
                 } else {
                     count(ownerOf(entry.value), Usage.of(entry.key));
                 }
@@ -137,8 +146,24 @@ public final class EntityStore implements AutoCloseable {
                 delete(entity, state, isErased);
                 return null;
             }
+            AppliedReplay undone = request.undoneIn(state);
+            if (undone != null) {
+                return undo(entity, undone, state);
+            }
         }
         return state;
+    }
+
+    private @Nullable TrackedEntity undo(String entity, AppliedReplay replay, TrackedEntity state) {
+        TrackedEntity rest = ReplayUndo.without(replay, state);
+        if (rest == null) {
+            // The deletion must not report the replay to the history again.
+            delete(entity, TrackedEntity.newBuilder(state).setReplays(List.of()).build(), /* isErased= */ false);
+            return null;
+        }
+        var _ = put(entity, rest, /* isNew= */ false);
+        onUndo.accept(entity);
+        return unlessForgotten(entity, rest);
     }
 
     /**
@@ -209,7 +234,7 @@ public final class EntityStore implements AutoCloseable {
      */
     public void forget(ForgetRequest request) {
         store.put(request.key(), request.value());
-        forgetting.put(request, request.prefix());
+        forgetting.put(request, request.scope());
         forgetPage(request);
     }
 
@@ -235,7 +260,7 @@ public final class EntityStore implements AutoCloseable {
 
     private void forgetPage(ForgetRequest request) {
         // The scan deletes each forgotten entity that it reads.
-        String next = scan(Objects.requireNonNull(forgetting.get(request)), request.prefix(), (entity, state) -> {});
+        String next = scan(Objects.requireNonNull(forgetting.get(request)), request.scope(), (entity, state) -> {});
         if (next == null) {
             forgetting.remove(request);
             store.delete(request.key());

@@ -13,6 +13,7 @@ import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.FixSources;
 import io.hereabouts.schemas.mqtt.ItemRemoval;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -66,6 +67,7 @@ public final class EntityTrack {
     private final EntityAlarms alarms;
     private final LateTimeline late;
     private final LiveTimeline live;
+    private final EntityReplays replays;
     private final ReplayedTimeline replayed;
     private final Contributions contributions;
     private boolean areContributionsCurrent;
@@ -108,7 +110,9 @@ public final class EntityTrack {
                 budget);
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
         this.live = new LiveTimeline(values, silence, alarms, late, stored == null ? null : stored.getWaitingFix());
-        this.replayed = new ReplayedTimeline(values, alarms, stored == null ? null : stored.getWaitingReplayedFix());
+        this.replays = new EntityReplays(stored == null ? List.of() : stored.getReplays(), values, alarms);
+        this.replayed =
+                new ReplayedTimeline(values, alarms, replays, stored == null ? null : stored.getWaitingReplayedFix());
         this.contributions = new Contributions(
                 entity,
                 stored == null ? List.of() : stored.getContributions(),
@@ -156,8 +160,8 @@ public final class EntityTrack {
         changed = true;
         live.fireTimersBefore(report, uptime);
         replayed.waiting().fire(uptime.provenAt(report.appendedAt()));
-        MessageContent message =
-                new MessageContent(report, where::properties, report.isLive() ? values::live : values::replayed);
+        MessageContent message = new MessageContent(
+                report, where::properties, report.isLive() ? values::live : () -> replayed.valuesFor(report));
         if (report.isWill()) {
             live.applyWill(message);
             return Outcome.APPLIED;
@@ -345,6 +349,16 @@ public final class EntityTrack {
         where.replayed().recordOpenVisits();
     }
 
+    /** Returns the periods of replays of which the history has not been told yet, and marks them as told. */
+    public List<ReplayPeriod> reportPeriods() {
+        return replays.report();
+    }
+
+    /** Returns the id of the replay that has caused a replayed event. */
+    public String replayOf(TrackerEvent event) {
+        return replays.idAt(event.time());
+    }
+
     private boolean showsReplay() {
         return where.live().fix() == null && !silence.hasOwnLiveMessages();
     }
@@ -421,7 +435,8 @@ public final class EntityTrack {
                 hasOwnPosition,
                 live.waiting().toRecord(),
                 replayed.waiting().toRecord(),
-                fixSources);
+                fixSources,
+                replays.toRecords());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StoredWaitingFix;
+import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
 import io.hereabouts.tracker.entity.WaitingFix.Admission;
@@ -22,26 +23,48 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
 
     private final EntityValues values;
     private final EntityAlarms alarms;
+    private final EntityReplays replays;
     private final WaitingFix waiting;
 
-    ReplayedTimeline(EntityValues values, EntityAlarms alarms, @Nullable StoredWaitingFix waitingFix) {
+    ReplayedTimeline(
+            EntityValues values, EntityAlarms alarms, EntityReplays replays, @Nullable StoredWaitingFix waitingFix) {
         this.values = values;
         this.alarms = alarms;
+        this.replays = replays;
         this.waiting = new WaitingFix(waitingFix, alarms, /* isLive= */ false, this);
     }
 
     /** @throws TooComplexException if testing the location against a geofence collection takes too much work */
     Outcome apply(MessageContent message) {
         Report report = message.report();
+        String replay = report.replay();
+        if (!report.isResult()) {
+            if (!replays.isActive(replay)) {
+                waiting.release(report.appendedAt());
+            }
+            replays.add(replay, report);
+        }
+        if (report.fix() != null && replays.reachesBackTo(report.fix().time())) {
+            alarms.where().replayed().vacate(report.fix().time(), replay);
+        }
+        int firstEvent = alarms.events().size();
         Admission admission = waiting.admit(report);
         values.store(report);
         Fix fix = admission == Admission.COUNTS ? report.fix() : null;
-        boolean isNew = fix == null || move(fix, message);
+        boolean isNew = fix == null || move(fix, message, replay);
         if (report.isForAlarms()) {
-            new ReplayedAlarmSpans(admission == Admission.WAITS ? alarms.selectByPlace(false) : alarms)
-                    .apply(message, values.replayed());
+            new ReplayedAlarmSpans(admission == Admission.WAITS ? alarms.selectByPlace(false) : alarms, replay)
+                    .apply(message, valuesFor(report));
+        }
+        if (!report.isResult()) {
+            alarms.events().listIterator(firstEvent).forEachRemaining(event -> replays.include(event.time()));
         }
         return isNew ? Outcome.REPLAYED : Outcome.LATE;
+    }
+
+    /** Returns the replayed values that the rules see with a message. */
+    Values valuesFor(Report report) {
+        return report.isResult() ? values.replayed() : replays.valuesOfActive();
     }
 
     @Override
@@ -54,13 +77,14 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
 
     @Override
     public void conclude(Report report) {
-        MessageContent message = new MessageContent(report, alarms.where()::properties, values::replayed);
+        MessageContent message = new MessageContent(report, alarms.where()::properties, () -> valuesFor(report));
+        String replay = replays.idAt(report.reading().time());
         Fix fix = report.fix();
         if (fix != null) {
-            var _ = move(fix, message);
+            var _ = move(fix, message, replay);
         }
         if (report.isForAlarms()) {
-            new ReplayedAlarmSpans(alarms.selectByPlace(true)).apply(message, values.replayed());
+            new ReplayedAlarmSpans(alarms.selectByPlace(true), replay).apply(message, valuesFor(report));
         }
     }
 
@@ -70,14 +94,16 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
 
     /** Tests the alarms on the state against the newest replayed values. */
     void testState() {
-        new ReplayedAlarmSpans(alarms).testNewest(values.replayed());
+        new ReplayedAlarmSpans(
+                        alarms, replays.idAt(values.replayed().newestTime().orElse(0)))
+                .testNewest(values.replayed());
     }
 
     /** Applies a fix to its trip. Returns false if its time has already been replayed. */
-    private boolean move(Fix fix, MessageContent message) {
+    private boolean move(Fix fix, MessageContent message, String replay) {
         List<TrackerEvent> events = alarms.events();
         int firstEvent = events.size();
-        boolean isNew = alarms.where().replayed().apply(fix, message.report().topic());
+        boolean isNew = alarms.where().replayed().apply(fix, message.report().topic(), replay);
         alarms.where().rules().addPayloadFields(events.subList(firstEvent, events.size()), message);
         return isNew;
     }

@@ -157,6 +157,13 @@ final class WaitingFix {
         }
     }
 
+    /** Lets the waiting fix count at once, because no further fix of its replay will decide about it. */
+    void release(long now) {
+        if (waiting != null) {
+            end(/* counts= */ true, now);
+        }
+    }
+
     /** Returns when the waiting fix counts; {@link Uptime#NEVER} if there is none. */
     long nextDue(Uptime uptime) {
         return waiting == null

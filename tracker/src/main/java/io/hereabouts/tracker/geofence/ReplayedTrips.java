@@ -19,8 +19,9 @@ public final class ReplayedTrips {
     private static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
             ReplayedTrip::getSince,
             trip -> trip.getFix().getTime(),
-            (trip, since) ->
-                    new ReplayedTrip(since, trip.getFix(), trip.getFixTopic(), trip.getTracks(), trip.getRecorded()));
+            ReplayedTrip::getReplay,
+            (trip, since) -> new ReplayedTrip(
+                    since, trip.getFix(), trip.getFixTopic(), trip.getTracks(), trip.getRecorded(), trip.getReplay()));
 
     private final CollectionRules rules;
     private final GeofenceVisits visits;
@@ -33,13 +34,18 @@ public final class ReplayedTrips {
         this.trips = new ArrayList<>(stored);
     }
 
+    /** Makes room for a fix of a replay, whose time other replays may have covered; see {@link ReplayedSpans#vacate}. */
+    public void vacate(long time, String replay) {
+        changed |= SPANS.vacate(trips, time, replay);
+    }
+
     /**
      * Applies a replayed fix to its trip, and emits its events.
      *
      * @return false if the fix was ignored, because its time has already been replayed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, String topic) {
+    public boolean apply(Fix reported, String topic, String replay) {
         StateFix fix = GeofenceVisits.stateAfter(null, reported);
         int index = SPANS.indexAt(trips, fix.getTime());
         ReplayedTrip before = index < 0 ? null : trips.get(index);
@@ -55,7 +61,7 @@ public final class ReplayedTrips {
         SPANS.add(
                 trips,
                 index,
-                new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false),
+                new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false, replay),
                 visits.stateBudget());
         changed = true;
         return true;
@@ -88,7 +94,8 @@ public final class ReplayedTrips {
                             newest.getFix(),
                             newest.getFixTopic(),
                             trip.tracks(),
-                            newest.getRecorded() && !trip.hasChanged()));
+                            newest.getRecorded() && !trip.hasChanged(),
+                            newest.getReplay()));
             changed |= trip.hasChanged();
         }
     }
@@ -109,7 +116,12 @@ public final class ReplayedTrips {
 
     private static ReplayedTrip recorded(ReplayedTrip trip) {
         return new ReplayedTrip(
-                trip.getSince(), trip.getFix(), trip.getFixTopic(), trip.getTracks(), /* recorded= */ true);
+                trip.getSince(),
+                trip.getFix(),
+                trip.getFixTopic(),
+                trip.getTracks(),
+                /* recorded= */ true,
+                trip.getReplay());
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */

@@ -11,6 +11,7 @@ import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.Fixes;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sender who has sent the publication: {@link #USER} and a user name, {@link #TOOL} and the name of a tool that
  *     writes directly to Kafka, or {@link #NO_USER}
+ * @param replay the {@link ReplayId} of a replayed publication
  * @param fix the location and time that the publication reports; null if it has no location
  * @param isOwnFix whether the publication has reported a fix {@linkplain Fixes#isOwn of its own}
  * @param appendedAt the time at which Kafka stored the publication
@@ -36,6 +38,7 @@ public record Report(
         String entity,
         String sender,
         Reading reading,
+        String replay,
         @Nullable Fix fix,
         boolean isOwnFix,
         long appendedAt,
@@ -64,10 +67,12 @@ public record Report(
             Publication publication = Framing.decode(value, Publication.class);
             var _ = TopicName.parse(publication.getTopic());
             Fix fix = Fixes.of(entity, publication, names, appendedAt, /* offset= */ 0);
+            Reading reading = Reading.of(publication, names, appendedAt);
             Report report = new Report(
                     entity,
                     senderOf(publication, headers),
-                    Reading.of(publication, names, appendedAt),
+                    reading,
+                    reading.isLive() ? ReplayId.NONE : ReplayId.of(publication, names),
                     fix,
                     fix != null && Fixes.isOwn(publication, names),
                     appendedAt,
@@ -159,6 +164,7 @@ public record Report(
                 entity,
                 sender,
                 new Reading(will, appendedAt, /* hasDeviceTime= */ false, /* isLive= */ true),
+                ReplayId.NONE,
                 null,
                 /* isOwnFix= */ false,
                 appendedAt,
@@ -168,6 +174,7 @@ public record Report(
 
     /** Returns this report without the parts that can make an entity's state too large. */
     public Report withoutFixAndAlarms() {
-        return new Report(entity, sender, reading, null, isOwnFix, appendedAt, isWill, /* isForAlarms= */ false);
+        return new Report(
+                entity, sender, reading, replay, null, isOwnFix, appendedAt, isWill, /* isForAlarms= */ false);
     }
 }

@@ -5,6 +5,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,6 +75,7 @@ public final class StoredMessages {
                 entity,
                 Report.NO_USER,
                 new Reading(publication, message.getTime(), message.getHasDeviceTime(), isLive),
+                ReplayId.NONE,
                 at == null ? null : Report.fixOf(entity, at, isLive, appendedAt),
                 /* isOwnFix= */ false,
                 appendedAt,

@@ -9,6 +9,7 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -131,8 +132,16 @@ public record TrackerEvent(
         return TrackerTopics.isEvent(topic);
     }
 
-    /** Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such. */
-    public Publication toPublication(UserPropertyNames names) {
+    public boolean isReplayed() {
+        return payload.has(REPLAYED);
+    }
+
+    /**
+     * Returns the event as a publication at QoS 1 that never expires. A replayed event is marked as such.
+     *
+     * @param replay the {@link ReplayId} for a replayed event
+     */
+    public Publication toPublication(UserPropertyNames names, String replay) {
         // The id need not be reproducible, because the transaction that writes an event commits at most once.
         String publicationId = UUID.randomUUID().toString().replace("-", "");
         return new Publication(
@@ -150,7 +159,7 @@ public record TrackerEvent(
                 "application/json",
                 /* responseTopic= */ null,
                 /* correlationData= */ null,
-                payload.has(REPLAYED) ? List.of(ReplayedProperty.mark(names)) : List.of(),
+                isReplayed() ? ReplayedProperty.marks(replay, names) : List.of(),
                 StandardCharsets.UTF_8.encode(payload.toString()));
     }
 }

@@ -25,7 +25,8 @@ class EntityStoreTest {
 
     private final KeyValueStore<String, byte[]> stateStore = openStateStore();
     private final EntityQuota quota = new EntityQuota(1_000, 1 << 20, 1);
-    private final EntityStore store = new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last, isErased) -> {});
+    private final EntityStore store =
+            new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last, isErased) -> {}, entity -> {});
 
     private static KeyValueStore<String, byte[]> openStateStore() {
         var store = Stores.keyValueStoreBuilder(
@@ -39,7 +40,7 @@ class EntityStoreTest {
     private static TrackedEntity heardAt(long time) {
         return new TrackedEntity(
                 time, "", null, List.of(), List.of(), List.of(), 0L, true, null, List.of(), List.of(), List.of(),
-                List.of(), List.of(), List.of(), List.of(), false, null, null, -1L);
+                List.of(), List.of(), List.of(), List.of(), false, null, null, -1L, List.of());
     }
 
     private void put(String entity, long time) {

@@ -1,0 +1,227 @@
+package io.hereabouts.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.collect.Lists;
+import io.hereabouts.history.Change.Message;
+import io.hereabouts.history.MessageSegment.Kind;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.rules.history.HistoryRule;
+import java.nio.ByteBuffer;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
+/**
+ * Decides which replayed messages the history shows. Of the messages with the same entity, topic name, time and field
+ * names, it shows those of the replay that has arrived last. The others are kept in segments of the kind
+ * {@link Kind#REPLACED}, and come back if that replay is undone. The result does not depend on the order in which the
+ * messages are written, so Kafka can be read again. Stateless.
+ */
+final class ReplayedMessages {
+
+    private static final int SLOTS_PER_QUERY = 500;
+
+    /** The number of messages that one transaction undoes. It holds them in memory, with those that they replace. */
+    private static final int ROWS_PER_STEP = 2_000;
+
+    private static final Comparator<Message> BY_ARRIVAL =
+            Comparator.comparing(Message::arrived).thenComparingLong(Message::offset);
+
+    /** What a message has in common with the messages that it replaces. A correction may add or remove a position. */
+    private record Slot(String entity, Instant time, String topic, int shape) {
+        static Slot of(Message message) {
+            int shape = message.shape();
+            return new Slot(
+                    message.entity(),
+                    message.time(),
+                    message.topic(),
+                    message.isOnlyFix() ? -1 : Math.max(shape, ~shape));
+        }
+    }
+
+    private record Stored(MessageSegment segment, Message message) {}
+
+    private ReplayedMessages() {}
+
+    /** Hides the replayed messages that these replace. Returns those of them that no later replay has replaced. */
+    static List<Message> replace(Sql sql, List<Message> messages) throws SQLException {
+        if (messages.isEmpty()) {
+            return messages;
+        }
+        TimeRange range = rangeOf(messages);
+        long replay = messages.getFirst().replay();
+        boolean isAlone = messages.stream().allMatch(each -> each.replay() == replay)
+                && !ReplayTable.hasOther(sql, replay, range);
+        List<MessageSegment> segments = MessageSegment.during(sql, range).stream()
+                .filter(segment -> segment.replayed() && !(isAlone && segment.hasReplayIds()))
+                .toList();
+        if (isAlone && segments.isEmpty()) {
+            return messages;
+        }
+        List<Stored> stored = inSlotsOf(sql, segments, messages);
+        Map<Slot, Message> latest = new HashMap<>();
+        for (List<Message> some : List.of(Lists.transform(stored, Stored::message), messages)) {
+            some.stream()
+                    .filter(each -> each.replay() != ReplayTable.NO_ID)
+                    .forEach(each -> latest.merge(Slot.of(each), each, BinaryOperator.maxBy(BY_ARRIVAL)));
+        }
+        List<Message> shown = new ArrayList<>();
+        List<Message> hidden = new ArrayList<>();
+        messages.forEach(each -> (isLatest(each, latest) ? shown : hidden).add(each));
+        List<Stored> replaced =
+                stored.stream().filter(each -> !isLatest(each.message, latest)).toList();
+        delete(sql, replaced);
+        replaced.forEach(each -> hidden.add(each.message));
+        MessageTables.insertAll(sql, hidden.stream().map(each -> each.withKind(Kind.REPLACED)));
+        return shown;
+    }
+
+    /** A message without an id replaces nothing, because nobody could undo that. */
+    private static boolean isLatest(Message message, Map<Slot, Message> latest) {
+        Message last = latest.get(Slot.of(message));
+        return last == null || last.replay() == message.replay() || BY_ARRIVAL.compare(message, last) > 0;
+    }
+
+    /** Deletes some messages of the undone replays, and restores what they replaced. Returns false if none is left. */
+    static boolean undoSome(Sql sql) throws SQLException {
+        Select pending = new Select("replay, undone", "replays").where("is_pending");
+        List<Map.Entry<Long, Instant>> next =
+                sql.list(pending.then("ORDER BY undone LIMIT 1"), row -> Map.entry(row.getLong(1), sql.time(row, 2)));
+        if (next.isEmpty()) {
+            return false;
+        }
+        long replay = next.getFirst().getKey();
+        Instant undone = next.getFirst().getValue();
+        // This locks the request first, so that a recorder that adds further messages marks it as pending afterward.
+        if (sql.update("UPDATE replays SET is_pending = false WHERE replay = ? AND undone = ?", replay, undone) == 0) {
+            return true;
+        }
+        for (MessageSegment segment : MessageSegment.all(sql)) {
+            if (segment.hasReplayIds() && undoSomeIn(sql, segment, replay, undone)) {
+                sql.update("UPDATE replays SET is_pending = true WHERE replay = ?", replay);
+                break;
+            }
+        }
+        return true;
+    }
+
+    private static boolean undoSomeIn(Sql sql, MessageSegment segment, long replay, Instant undone)
+            throws SQLException {
+        String isUndone = "replay = ? AND arrived <= ?";
+        if (segment.kind() == Kind.REPLACED) {
+            return EventTables.delete(sql, segment.table(), isUndone, replay, undone);
+        }
+        List<Stored> rows = sql.list(
+                new Select(columnsOf(segment), segment.table())
+                        .where(isUndone, replay, undone)
+                        .then("LIMIT " + ROWS_PER_STEP),
+                row -> read(sql, segment, row));
+        if (rows.isEmpty()) {
+            return false;
+        }
+        delete(sql, rows);
+        List<Message> deleted = Lists.transform(rows, Stored::message);
+        List<MessageSegment> ofReplaced = MessageSegment.all(sql).stream()
+                .filter(other -> other.kind() == Kind.REPLACED)
+                .toList();
+        List<Stored> replaced = inSlotsOf(sql, ofReplaced, deleted);
+        if (!replaced.isEmpty()) {
+            delete(sql, replaced);
+            MessageTables.insert(sql, Lists.transform(replaced, each -> each.message.withKind(Kind.REPLAYED)));
+        }
+        return true;
+    }
+
+    private static TimeRange rangeOf(List<Message> messages) {
+        List<Instant> times = Lists.transform(messages, Message::time);
+        return new TimeRange(Collections.min(times), Collections.max(times).plusMillis(1));
+    }
+
+    /** Returns the stored messages that have the slot of one of these messages. */
+    private static List<Stored> inSlotsOf(Sql sql, List<MessageSegment> segments, List<Message> messages)
+            throws SQLException {
+        Set<Slot> slots = new HashSet<>(Lists.transform(messages, Slot::of));
+        List<Stored> found = new ArrayList<>();
+        for (MessageSegment segment : segments) {
+            Set<List<Object>> keys = new LinkedHashSet<>();
+            messages.stream()
+                    .filter(each -> !each.time().isBefore(segment.first())
+                            && !each.time().isAfter(segment.last()))
+                    .forEach(each -> keys.add(List.of(each.entity(), each.time())));
+            String join = sql.dialect().joinEach(segment.table(), "entity = listed_id AND time = listed_time");
+            for (List<List<Object>> some : Lists.partition(List.copyOf(keys), SLOTS_PER_QUERY)) {
+                String listed = "(WITH listed (listed_id, listed_time) AS (%s) SELECT * FROM listed) wanted %s"
+                        .formatted(Sql.rows(some.size(), 2), join);
+                List<Object> values = some.stream().flatMap(List::stream).toList();
+                sql.scan(new Select(columnsOf(segment), listed, values), row -> {
+                    Stored stored = read(sql, segment, row);
+                    if (slots.contains(Slot.of(stored.message))) {
+                        found.add(stored);
+                    }
+                    return true;
+                });
+            }
+        }
+        return found;
+    }
+
+    private static String columnsOf(MessageSegment segment) {
+        return "entity, time, hash, kafka_offset, arrived, lon, lat, topic, payload, raw_payload, "
+                + (segment.hasShapes() ? "shape, " : "0, ") + (segment.hasReplayIds() ? "replay" : "0");
+    }
+
+    private static Stored read(Sql sql, MessageSegment segment, ResultSet row) throws SQLException {
+        Instant arrived = sql.time(row, 5);
+        Location location = row.getObject(6) == null ? null : new Location(row.getDouble(6), row.getDouble(7));
+        String topic = row.getString(8);
+        String json = row.getString(9);
+        byte[] raw = row.getBytes(10);
+        int shape = segment.hasShapes()
+                ? row.getInt(11)
+                : Changes.shapeOf(
+                        topic,
+                        ByteBuffer.wrap(
+                                raw != null ? raw : requireNonNullElse(json, "").getBytes(UTF_8)),
+                        location != null);
+        // A segment is found by the topic filters of its rules, and expires by their current keep.
+        List<HistoryRule> rules = Lists.transform(segment.filters(), filter -> new HistoryRule("stored", filter, 1));
+        return new Stored(
+                segment,
+                new Message(
+                        MessageSegment.Key.of(List.copyOf(rules), arrived, segment.kind()),
+                        row.getString(1),
+                        sql.time(row, 2),
+                        row.getLong(3),
+                        shape,
+                        row.getLong(4),
+                        arrived,
+                        location,
+                        topic,
+                        json,
+                        raw,
+                        /* isRefresh= */ false,
+                        row.getLong(12)));
+    }
+
+    /** All replaced messages of a slot are read together, so their key need not tell their replays apart. */
+    private static void delete(Sql sql, List<Stored> rows) throws SQLException {
+        Map<String, List<Message>> byTable = new HashMap<>();
+        rows.forEach(each -> byTable.computeIfAbsent(each.segment.table(), _ -> new ArrayList<>())
+                .add(each.message));
+        for (Map.Entry<String, List<Message>> each : byTable.entrySet()) {
+            MessageTables.delete(sql, each.getKey(), each.getValue());
+        }
+    }
+}

@@ -1,0 +1,400 @@
+package io.hereabouts.history;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import java.nio.file.Path;
+import static io.hereabouts.history.HistoryContract.ALL_EVENTS;
+import static io.hereabouts.history.HistoryContract.FLEET;
+import static io.hereabouts.history.HistoryContract.NOON;
+import static io.hereabouts.history.HistoryContract.POSITIONS;
+import static io.hereabouts.history.HistoryContract.VAN;
+import static io.hereabouts.history.Publications.NAMES;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.hereabouts.history.HistoryContract.Partition;
+import io.hereabouts.history.HistoryCorrections.ListedReplay;
+import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.schemas.avro.LonLat;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.UserProperty;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.TaskHeader;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replacing and undoing replays, and erasing ranges of time, in the database of a {@link HistoryContract}. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class CorrectionContract {
+
+    private static final Instant EIGHT = Instant.parse("2024-03-04T08:00:00Z");
+
+    private final HistoryContract history;
+    private Partition messages;
+    private Partition events;
+    private Instant now = NOON;
+
+    CorrectionContract(HistoryContract history) {
+        this.history = history;
+    }
+
+    @BeforeAll
+    void open(@TempDir Path directory) {
+        history.open(directory);
+    }
+
+    @AfterAll
+    void close() {
+        history.close();
+    }
+
+    @BeforeEach
+    void clear() throws Exception {
+        history.clear();
+        now = NOON;
+        messages = history.new Partition();
+        events = history.new Partition();
+        history.database.write(sql -> {
+            for (String table : List.of("replays", "replay_periods", "replayed_visits", "corrections")) {
+                sql.update("DELETE FROM " + table);
+            }
+        });
+    }
+
+    private static Instant at(int minute) {
+        return EIGHT.plus(Duration.ofMinutes(minute));
+    }
+
+    private static long minuteOf(Instant time) {
+        return Duration.between(EIGHT, time).toMinutes();
+    }
+
+    private Instant tick() {
+        now = now.plusSeconds(1);
+        return now;
+    }
+
+    private static Publication of(String replay, Publication publication) {
+        publication.put("edge", "");
+        publication.put("userProperties", ReplayedProperty.marks(replay, NAMES));
+        return publication;
+    }
+
+    private void row(String replay, int minute, String payload) {
+        messages.add(tick(), VAN, of(replay, Publications.fix("fleet/7", at(minute), 1, payload)));
+    }
+
+    private void period(String replay, int first, int last, boolean hasFixes, String... untested) {
+        var period = new ReplayPeriod(
+                replay,
+                at(first).toEpochMilli(),
+                at(last).toEpochMilli(),
+                tick().toEpochMilli(),
+                2,
+                hasFixes,
+                List.of(untested));
+        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, period.toJson()));
+    }
+
+    private void event(String replay, String kind, String site, int since, int minute) {
+        Publication event =
+                Publications.event(TrackerTopics.EVENTS, kind, site, at(since), at(minute), ", \"replayed\": true");
+        events.add(tick(), VAN, of(replay, event));
+    }
+
+    private void visit(String replay, String site, int entered, int left) {
+        event(replay, "enter", site, entered, entered);
+        event(replay, "exit", site, entered, left);
+    }
+
+    private void request(CorrectionRequest request) {
+        Publication erase = Publications.unlocated(TrackerTopics.ERASE, tick(), CorrectionRequest.NO_ENTITY);
+        erase.put("correlationData", request.encode());
+        String key = new String(Keys.forgetPrefix(), UTF_8);
+        messages.add(now, key, erase);
+        events.add(now, key, erase, new TaskHeader(0, 1).toHeaders());
+    }
+
+    private void undo(String replay) {
+        request(CorrectionRequest.undo("undo " + replay, replay));
+    }
+
+    private void erase(String prefix, int from, int to) {
+        request(new CorrectionRequest(
+                "erase", null, prefix, List.of(), at(from).toEpochMilli(), at(to).toEpochMilli()));
+    }
+
+    private List<String> rows() throws Exception {
+        messages.recordWith(POSITIONS);
+        return storedRows();
+    }
+
+    private List<String> storedRows() throws Exception {
+        Recorder.finishErasures(history.database);
+        return history.database.read(sql -> {
+            List<String> rows = new ArrayList<>();
+            for (MessageSegment segment : MessageSegment.during(sql, TimeRange.ALL)) {
+                rows.addAll(sql.list(
+                        new Select("time, payload", segment.table()),
+                        row -> minuteOf(sql.time(row, 1)) + " " + row.getString(2)));
+            }
+            return rows.stream().sorted().toList();
+        });
+    }
+
+    private List<String> rowsAfterANewRule() throws Exception {
+        messages.recordWith(FLEET, POSITIONS);
+        return storedRows();
+    }
+
+    private List<String> visits() throws Exception {
+        events.recordWith(ALL_EVENTS);
+        return history.database.read(sql -> sql.list(
+                new Select("geofence, entered, exited", "visits").then("ORDER BY entered, geofence"),
+                row -> row.getString(1) + " " + minuteOf(sql.time(row, 2)) + "-" + minuteOf(sql.time(row, 3))));
+    }
+
+    private List<String> events() throws Exception {
+        events.recordWith(ALL_EVENTS);
+        return history.database.read(sql -> sql.list(
+                new Select("event, time", "events").then("ORDER BY time, event"),
+                row -> row.getString(1) + " " + minuteOf(sql.time(row, 2))));
+    }
+
+    private List<String> listed() throws Exception {
+        return new HistoryCorrections(history.database)
+                .replays(EntityScope.ALL, null, 9).stream()
+                        .map(ListedReplay::id)
+                        .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReplaceARowWithTheSameFieldsAndRestoreItWithAnUndo(boolean lags) throws Exception {
+        row("a", 1, "{\"n\":381}");
+        row("a", 1, "{\"n\":382}");
+        row("a", 1, "{\"v\":5}");
+        row("a", 2, "{\"n\":7}");
+        if (!lags) {
+            assertThat(rows()).hasSize(4);
+        }
+        row("b", 1, "{\"n\":281}");
+        row("b", 2, "{\"n\":7}");
+        assertThat(rows()).containsExactly("1 {\"n\":281}", "1 {\"v\":5}", "2 {\"n\":7}");
+
+        undo("b");
+        assertThat(rows()).containsExactly("1 {\"n\":381}", "1 {\"n\":382}", "1 {\"v\":5}", "2 {\"n\":7}");
+        undo("a");
+        assertThat(rows()).isEmpty();
+    }
+
+    @Test
+    void shouldNeverReplaceALiveMessage() throws Exception {
+        messages.add(at(1).plusMillis(20), VAN, Publications.dated("fleet/7", at(1), 1, "{\"n\":1}"));
+        row("a", 1, "{\"n\":2}");
+        row("b", 1, "{\"n\":1}");
+        assertThat(rows()).containsExactly("1 {\"n\":1}");
+
+        undo("a");
+        undo("b");
+        assertThat(rows()).containsExactly("1 {\"n\":1}");
+    }
+
+    @Test
+    void shouldShowTheLastReplayThatIsLeftInWhicheverOrderTheyAreUndone() throws Exception {
+        for (String replay : List.of("1", "2", "3")) {
+            row(replay, 1, replay);
+            assertThat(rows()).containsExactly("1 " + replay);
+        }
+        undo("2");
+        assertThat(rows()).containsExactly("1 3");
+        undo("3");
+        assertThat(rows()).containsExactly("1 1");
+    }
+
+    @Test
+    void shouldBringNothingBackWhenKafkaIsReadAgain() throws Exception {
+        row("a", 1, "1");
+        row("b", 1, "2");
+        row("c", 1, "3");
+        row("c", 2, "3");
+        undo("c");
+        assertThat(rows()).containsExactly("1 2");
+
+        assertThat(rowsAfterANewRule()).containsExactly("1 2");
+        undo("b");
+        assertThat(rowsAfterANewRule()).containsExactly("1 1");
+    }
+
+    @Test
+    void shouldUndoAReplayWhoseMessagesAreNotRecordedYet() throws Exception {
+        row("a", 1, "1");
+        row("b", 1, "2");
+        undo("b");
+        events.recordWith(ALL_EVENTS);
+        var corrections = new HistoryCorrections(history.database);
+        history.database.write(sql -> Recording.replaceAll(sql, List.of(ALL_EVENTS, POSITIONS)));
+        assertThat(corrections.isDone("undo b")).isFalse();
+
+        assertThat(rows()).containsExactly("1 1");
+        assertThat(corrections.isDone("undo b")).isTrue();
+    }
+
+    @Test
+    void shouldReplaceAFixThatIsOlderThanItsMessage() throws Exception {
+        for (String replay : List.of("a", "b")) {
+            Publication message = of(replay, Publications.fix("fleet/7", at(5), 1, "1"));
+            message.put("location", new LonLat(1.0, 0.0, 0f, true, at(1).toEpochMilli()));
+            List<UserProperty> properties = new ArrayList<>(message.getUserProperties());
+            properties.add(new UserProperty(NAMES.eventTime(), at(5).toString()));
+            message.put("userProperties", properties);
+            messages.add(tick(), VAN, message);
+            assertThat(rows()).containsExactly("1 null");
+        }
+        undo("a");
+        assertThat(rows()).containsExactly("1 null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReplaceTheRowsThatAnOlderReleaseHasReplayed(boolean hasShapes) throws Exception {
+        row("", 1, "{\"n\":381}");
+        row("", 2, "{\"n\":7}");
+        messages.recordWith(POSITIONS);
+        history.database.write(sql -> {
+            String table = MessageSegment.all(sql).getFirst().table();
+            sql.update("DROP INDEX " + table + "_by_replay");
+            sql.update("ALTER TABLE " + table + " DROP COLUMN replay");
+            sql.update("UPDATE " + table + " SET shape = NULL WHERE NOT ?", hasShapes);
+            sql.update("UPDATE segments SET has_replay_ids = false, has_shapes = ?, name = 'old'", hasShapes);
+            sql.update("DELETE FROM replays");
+        });
+
+        row("a", 1, "{\"n\":281}");
+        assertThat(rows()).containsExactly("1 {\"n\":281}", "2 {\"n\":7}");
+        undo("a");
+        assertThat(rows()).containsExactly("1 {\"n\":381}", "2 {\"n\":7}");
+    }
+
+    @Test
+    void shouldNeitherHideNorReplaceWithALaterRowWithoutAnId() throws Exception {
+        row("a", 1, "1");
+        assertThat(rows()).hasSize(1);
+        row("", 1, "2");
+        assertThat(rows()).containsExactly("1 1", "1 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", ""})
+    void shouldReplaceTheEventsAndVisitsOfAPeriodAndRestoreThem(String first) throws Exception {
+        if (!first.isEmpty()) {
+            period(first, 0, 90, true);
+        }
+        visit(first, "site/1", 10, 20);
+        visit(first, "site/2", 30, 40);
+        visit(first, "site/3", 70, 80);
+        assertThat(visits()).hasSize(3);
+        period("b", 0, 60, true);
+        visit("b", "site/1", 10, 25);
+
+        assertThat(visits()).containsExactly("site/1 10-25", "site/3 70-80");
+        assertThat(events()).containsExactly("enter 10", "exit 25", "enter 70", "exit 80");
+        assertThat(listed()).startsWith("b");
+
+        undo("b");
+        assertThat(visits()).containsExactly("site/1 10-20", "site/2 30-40", "site/3 70-80");
+        assertThat(events()).hasSize(6);
+        assertThat(listed()).doesNotContain("b");
+    }
+
+    @Test
+    void shouldKeepAStayWholeIfOneOfItsFixesIsReplayedAgain() throws Exception {
+        period("a", 0, 60, true);
+        visit("a", "site/1", 10, 50);
+        period("b", 30, 30, true);
+        visit("b", "site/1", 30, 30);
+        assertThat(visits()).containsExactly("site/1 10-50");
+
+        undo("a");
+        assertThat(visits()).containsExactly("site/1 30-30");
+    }
+
+    @Test
+    void shouldJoinAVisitThroughTheNightAfterItsFirstDayIsCorrected() throws Exception {
+        period("monday", 0, 30, true);
+        visit("monday", "depot", 10, 30);
+        period("tuesday", 600, 700, true);
+        event("tuesday", "exit", "depot", 10, 610);
+        assertThat(visits()).containsExactly("depot 10-610");
+        period("corrected", 0, 30, true);
+        visit("corrected", "depot", 15, 30);
+        assertThat(visits()).containsExactly("depot 15-610");
+
+        undo("tuesday");
+        assertThat(visits()).containsExactly("depot 15-30");
+    }
+
+    @Test
+    void shouldKeepWhatAReplayOfOtherReadingsHasNotTested() throws Exception {
+        period("a", 0, 60, true);
+        visit("a", "site/1", 10, 20);
+        event("a", "raised", "site/1", 15, 15);
+        period("b", 0, 60, false, "sites");
+        assertThat(events()).containsExactly("enter 10", "raised 15", "exit 20");
+
+        period("c", 0, 60, false);
+        assertThat(events()).containsExactly("enter 10", "exit 20");
+        assertThat(visits()).containsExactly("site/1 10-20");
+    }
+
+    @Test
+    void shouldEraseARangeOfTimesForGood() throws Exception {
+        for (String replay : List.of("a", "b")) {
+            List.of(9, 10, 39, 40).forEach(minute -> row(replay, minute, "1"));
+            period(replay, 0, 60, true);
+            visit(replay, "site/1", 5, 15);
+            visit(replay, "site/2", 45, 50);
+        }
+        messages.add(tick(), "bus/1", of("b", Publications.fix("fleet/1", at(20), 1, "2")));
+        assertThat(rows()).hasSize(5);
+
+        erase("van/", 10, 40);
+        assertThat(rows()).containsExactly("20 2", "40 1", "9 1");
+        assertThat(rowsAfterANewRule()).containsExactly("20 2", "40 1", "9 1");
+        undo("b");
+        assertThat(rowsAfterANewRule()).containsExactly("40 1", "9 1");
+        assertThat(visits()).containsExactly("site/2 45-50");
+        assertThat(events()).containsExactly("enter 5", "enter 45", "exit 50");
+
+        row("c", 20, "3");
+        assertThat(rowsAfterANewRule()).contains("20 3");
+    }
+
+    @Test
+    void shouldListAReplayUntilNothingOfItIsLeft() throws Exception {
+        row("a", 1, "1");
+        period("a", 0, 60, true);
+        assertThat(visits()).isEmpty();
+        assertThat(rows()).hasSize(1);
+        Instant later = NOON.plus(Duration.ofDays(99));
+
+        history.database.write(sql -> ReplayTable.expire(sql, later));
+        assertThat(listed()).containsExactly("a");
+
+        Recorder.deleteExpired(history.database, later);
+        history.database.write(sql -> ReplayTable.expire(sql, later));
+        assertThat(listed()).isEmpty();
+    }
+}

@@ -1,0 +1,8 @@
+package io.hereabouts.history;
+
+class PostgisCorrectionIT extends CorrectionContract {
+
+    PostgisCorrectionIT() {
+        super(new PostgisHistoryIT());
+    }
+}

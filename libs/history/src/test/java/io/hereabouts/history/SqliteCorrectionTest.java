@@ -1,0 +1,8 @@
+package io.hereabouts.history;
+
+class SqliteCorrectionTest extends CorrectionContract {
+
+    SqliteCorrectionTest() {
+        super(new SqliteHistoryTest());
+    }
+}

@@ -1,0 +1,191 @@
+package io.hereabouts.tracker.entity;
+
+import io.hereabouts.schemas.avro.AlarmTrack;
+import io.hereabouts.schemas.avro.AppliedReplay;
+import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.state.Measured;
+import io.hereabouts.schemas.state.Values;
+import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.message.Report;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replays that have left something in the state of one entity, the most recently active one last. They tell which
+ * replay has caused an event, what the history must replace, and what a {@link ReplayUndo} removes.
+ *
+ * <p>An instance is a working copy that belongs to an {@link EntityTrack}. Times are epoch milliseconds. Not
+ * thread-safe.
+ */
+final class EntityReplays {
+
+    /** Limits the state if a publisher changes its id with every message. An undo misses the values of older replays. */
+    private static final int MAX_REPLAYS = 32;
+
+    /** A parked device repeats an old fix, which must not stretch the period over the days before. */
+    private static final long MAX_FIX_AGE = Duration.ofHours(1).toMillis();
+
+    private final EntityValues values;
+    private final EntityAlarms alarms;
+    private List<AppliedReplay> replays;
+
+    EntityReplays(List<AppliedReplay> stored, EntityValues values, EntityAlarms alarms) {
+        this.replays = stored;
+        this.values = values;
+        this.alarms = alarms;
+    }
+
+    /** Returns whether the entity's last replayed message was from this replay. */
+    boolean isActive(String id) {
+        return !replays.isEmpty() && replays.getLast().getId().equals(id);
+    }
+
+    /** Returns whether the period of the active replay begins at or before a time. */
+    boolean reachesBackTo(long time) {
+        return !replays.isEmpty() && replays.getLast().getSince() <= time;
+    }
+
+    /** Adds a message to the period of its replay. Call it before the message changes the values or the trips. */
+    void add(String id, Report report) {
+        long time = report.reading().time();
+        long fixTime = report.fix() == null ? time : report.fix().time();
+        replays = new ArrayList<>(replays);
+        AppliedReplay before = remove(id);
+        if (before == null) {
+            before = begin(id, time, report.appendedAt());
+        }
+        Values own = new Values(before.getOwnPayloads());
+        boolean isHidden = !id.equals(ReplayId.NONE)
+                && values.replayed().newestTime().orElse(Long.MIN_VALUE) > Math.max(time, before.getUntil());
+        if (!alarms.hasAlarmsOnState()) {
+            own = Values.NONE;
+        } else if (isHidden || !own.payloads().isEmpty()) {
+            own = own.after(report.topic(), report.publication().getPayload(), new Measured(time, report.appendedAt()));
+        }
+        replays.add(new AppliedReplay(
+                id,
+                Math.min(before.getSince(), time - fixTime > MAX_FIX_AGE ? time : Math.min(time, fixTime)),
+                Math.max(before.getUntil(), Math.max(time, fixTime)),
+                before.getFirstArrival(),
+                report.appendedAt(),
+                before.getMessages() + 1,
+                before.getHasFixes() || report.fix() != null,
+                /* reported= */ false,
+                own.payloads(),
+                before.getPayloadsBefore(),
+                before.getTripBefore()));
+    }
+
+    private @Nullable AppliedReplay remove(String id) {
+        for (int index = replays.size() - 1; index >= 0; index--) {
+            if (replays.get(index).getId().equals(id)) {
+                return replays.remove(index);
+            }
+        }
+        return null;
+    }
+
+    /** Only the last replay keeps what the latest state has shown before it, so that the state stays small. */
+    private AppliedReplay begin(String id, long time, long arrival) {
+        replays.removeIf(replay -> replay.getReported() && !hasLeftState(replay));
+        if (replays.size() == MAX_REPLAYS) {
+            replays.removeFirst();
+        }
+        replays.replaceAll(replay -> AppliedReplay.newBuilder(replay)
+                .setOwnPayloads(List.of())
+                .setPayloadsBefore(List.of())
+                .setTripBefore(null)
+                .build());
+        boolean canBeUndone = !id.equals(ReplayId.NONE);
+        return new AppliedReplay(
+                id,
+                time,
+                time,
+                arrival,
+                arrival,
+                /* messages= */ 0L,
+                /* hasFixes= */ false,
+                /* reported= */ false,
+                List.of(),
+                canBeUndone ? values.replayed().payloads() : List.of(),
+                canBeUndone ? alarms.where().replayed().newest() : null);
+    }
+
+    private boolean hasLeftState(AppliedReplay replay) {
+        return values.replayed().times().anyMatch(measured -> hasSet(replay, measured))
+                || alarms.where().replayed().toRecords().stream()
+                        .map(ReplayedTrip::getReplay)
+                        .anyMatch(replay.getId()::equals)
+                || alarms.toRecords().stream().anyMatch(track -> hasTested(replay, track));
+    }
+
+    /** Returns whether a replayed value has arrived during a replay. */
+    static boolean hasSet(AppliedReplay replay, Measured value) {
+        return value.arrival() >= replay.getFirstArrival() && value.arrival() <= replay.getLastArrival();
+    }
+
+    private static boolean hasTested(AppliedReplay replay, AlarmTrack track) {
+        return track.getReplayed().stream().anyMatch(span -> span.getReplay().equals(replay.getId()));
+    }
+
+    /** Returns the values at the last replayed message. The newer values of other replays do not hide them. */
+    Values valuesOfActive() {
+        boolean hasOwn =
+                !replays.isEmpty() && !replays.getLast().getOwnPayloads().isEmpty();
+        return hasOwn ? new Values(replays.getLast().getOwnPayloads()) : values.replayed();
+    }
+
+    /** Returns the id of the replay to which a replayed event or fix with this time belongs. */
+    String idAt(long time) {
+        for (AppliedReplay replay : replays.reversed()) {
+            if (time >= replay.getSince() && time <= replay.getUntil()) {
+                return replay.getId();
+            }
+        }
+        return replays.isEmpty() ? ReplayId.NONE : replays.getLast().getId();
+    }
+
+    /** Extends the period of the active replay to an event on the way from the trip that it continues. */
+    void include(long time) {
+        AppliedReplay active = replays.getLast();
+        if (time < active.getSince() && idAt(time).equals(active.getId())) {
+            replays.set(
+                    replays.size() - 1,
+                    AppliedReplay.newBuilder(active).setSince(time).build());
+        }
+    }
+
+    /** Returns the periods that have changed since the last call. */
+    List<ReplayPeriod> report() {
+        if (replays.stream().allMatch(AppliedReplay::getReported)) {
+            return List.of();
+        }
+        List<ReplayPeriod> periods = replays.stream()
+                .filter(replay -> !replay.getReported() && !replay.getId().equals(ReplayId.NONE))
+                .map(this::periodOf)
+                .toList();
+        replays = new ArrayList<>(replays);
+        replays.replaceAll(
+                replay -> AppliedReplay.newBuilder(replay).setReported(true).build());
+        return periods;
+    }
+
+    private ReplayPeriod periodOf(AppliedReplay replay) {
+        return new ReplayPeriod(
+                replay.getId(),
+                replay.getSince(),
+                replay.getUntil(),
+                replay.getFirstArrival(),
+                replay.getMessages(),
+                replay.getHasFixes(),
+                alarms.namesOfAlarms(track -> !hasTested(replay, track)));
+    }
+
+    List<AppliedReplay> toRecords() {
+        return replays;
+    }
+}

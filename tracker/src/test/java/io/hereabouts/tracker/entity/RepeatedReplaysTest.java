@@ -1,0 +1,198 @@
+package io.hereabouts.tracker.entity;
+
+import static io.hereabouts.tracker.TrackerDriver.payload;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.schemas.avro.EntityState;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
+import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.tracker.TrackerDriver;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replays with ids, each of which is evaluated anew, and can be undone. */
+class RepeatedReplaysTest {
+
+    private static final String SITES =
+            "collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}\n";
+    private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
+    private static final long EIGHT = Instant.parse("2024-05-01T08:00:00Z").toEpochMilli();
+    private static final int DAY = 24 * 60;
+    private static final double DEPOT = 13.4;
+    private static final double ROAD = 13.42;
+
+    private TrackerDriver tracker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        tracker = new TrackerDriver(directory);
+        tracker.useRules(SITES);
+        tracker.addSite("site/depot", "POINT (13.4 52.5)");
+    }
+
+    @AfterEach
+    void stop() {
+        tracker.close();
+    }
+
+    private void publish(String replay, int minute, Publication.Builder message) {
+        tracker.publish(
+                "van/7",
+                message.setEdge("")
+                        .setEventTime(EIGHT + minute * 60_000L)
+                        .setUserProperties(ReplayedProperty.marks(replay, NAMES)));
+    }
+
+    /** Replays one fix a minute, with the id as its payload. */
+    private void replay(String id, int firstMinute, double... longitudes) {
+        for (int i = 0; i < longitudes.length; i++) {
+            publish(id, firstMinute + i, tracker.fix(longitudes[i], 52.5).setPayload(UTF_8.encode(id)));
+        }
+        tracker.pass(Duration.ofSeconds(2));
+    }
+
+    private void undo(String replay) {
+        tracker.publish(
+                new String(Keys.forgetPrefix(), UTF_8),
+                tracker.message(TrackerTopics.ERASE, CorrectionRequest.NO_ENTITY)
+                        .setCorrelationData(CorrectionRequest.undo("1", replay).encode()));
+        tracker.pass(Duration.ofSeconds(2));
+    }
+
+    private List<String> events() throws Exception {
+        List<String> events = new ArrayList<>();
+        for (Publication event : tracker.events()) {
+            JsonNode json = payload(event);
+            events.add(ReplayId.of(event, NAMES) + " " + json.get("event").asText() + " "
+                    + (event.getEventTime() - EIGHT) / 60_000);
+        }
+        return events;
+    }
+
+    private EntityState van() throws Exception {
+        return requireNonNull(tracker.states().get("van/7"));
+    }
+
+    private String shown() throws Exception {
+        return van().getFix().getLon() + " "
+                + UTF_8.decode(van().getPayloads().getFirst().getPayload().duplicate());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", ReplayId.NONE})
+    void shouldEvaluateEachReplayAnew(String first) throws Exception {
+        replay(first, 0, ROAD, DEPOT, ROAD, DEPOT);
+        assertThat(events()).hasSize(3);
+        tracker.failOver();
+
+        replay("b", 0, ROAD, DEPOT, ROAD, DEPOT);
+        assertThat(events()).containsExactly("b enter 1", "b exit 2", "b enter 3");
+
+        replay("b", 0, ROAD, DEPOT, ROAD, DEPOT);
+        assertThat(events()).as("duplicates within one replay").isEmpty();
+    }
+
+    @Test
+    void shouldContinueAVisitFromTheDayBeforeEachTime() throws Exception {
+        replay("monday", 0, ROAD, DEPOT);
+        replay("tuesday", DAY, DEPOT, ROAD);
+        replay("again", DAY, DEPOT, ROAD);
+
+        assertThat(events()).containsExactly("monday enter 1", "tuesday exit 1441", "again exit 1441");
+    }
+
+    @Test
+    void shouldNotContinueFromAnOlderDayInTheMiddleOfAReplay() throws Exception {
+        replay("monday", 0, ROAD, DEPOT);
+        replay("tuesday", DAY, DEPOT, ROAD, ROAD, ROAD);
+        tracker.events();
+
+        replay("fix", DAY + 2, ROAD);
+
+        assertThat(events()).isEmpty();
+        assertThat(shown()).isEqualTo(ROAD + " tuesday");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"test: state, raise: 'payload.load > 5 && payload.open'", "raise: 'payload.load > 5'"})
+    void shouldRaiseTheSameAlarmsAgain(String keys) throws Exception {
+        tracker.useRules("alarms: {heavy: {topic: 'fleet/#', " + keys + "}}");
+        for (String id : List.of("a", "b")) {
+            publish(id, 0, tracker.message("fleet/7", "{\"open\": true}"));
+            publish(id, 1, tracker.message("fleet/7", "{\"load\": 9}"));
+            publish(id, 2, tracker.message("fleet/7", "{\"load\": 1}"));
+            tracker.pass(Duration.ofSeconds(2));
+
+            assertThat(events()).containsExactly(id + " raised 1", id + " cleared 2");
+        }
+    }
+
+    @Test
+    void shouldTellTheHistoryThePeriodBeforeItsEvents() throws Exception {
+        tracker.useRules(SITES + "alarms: {hot: {topic: 'cargo/#', raise: 'payload.t > 5'}}");
+        replay("a", 0, DEPOT, ROAD, ROAD);
+
+        List<Publication> records = tracker.eventRecords();
+        assertThat(records.getFirst().getTopic()).isEqualTo(ReplayPeriod.TOPIC);
+        assertThat(ReplayPeriod.parse(payload(records.getLast()).toString().getBytes(UTF_8)))
+                .extracting(ReplayPeriod::since, ReplayPeriod::until, ReplayPeriod::messages, ReplayPeriod::untested)
+                .containsExactly(EIGHT, EIGHT + 120_000, 3L, List.of("hot"));
+    }
+
+    @Test
+    void shouldRestoreTheStateBeforeAnUndoneReplayWithoutAnEvent() throws Exception {
+        replay("a", 0, ROAD, DEPOT);
+        replay("b", 0, ROAD, ROAD);
+        assertThat(shown()).isEqualTo(ROAD + " b");
+        tracker.events();
+
+        undo("b");
+        assertThat(shown()).isEqualTo(DEPOT + " a");
+        assertThat(van().getGeofences()).hasSize(1);
+        undo("a");
+        assertThat(tracker.states().get("van/7")).isNull();
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void shouldNotRestoreAReplayThatWasUndoneFirst() throws Exception {
+        replay("a", 0, ROAD, DEPOT);
+        replay("b", 0, ROAD, ROAD);
+
+        undo("a");
+        assertThat(shown()).isEqualTo(ROAD + " b");
+        undo("b");
+        assertThat(tracker.states().get("van/7")).isNull();
+    }
+
+    @Test
+    void shouldLeaveTheLiveStateAsItIs() throws Exception {
+        tracker.publish("van/7", tracker.fix(DEPOT, 52.5));
+        EntityState parked = van();
+        replay("a", 0, ROAD, DEPOT);
+        tracker.events();
+
+        undo("a");
+
+        assertThat(van()).isEqualTo(parked);
+        assertThat(events()).isEmpty();
+    }
+}
