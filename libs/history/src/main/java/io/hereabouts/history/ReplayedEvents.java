@@ -144,14 +144,16 @@ final class ReplayedEvents {
                         row.getBoolean(4),
                         Set.copyOf(row.getString(5).lines().toList())));
         Map<Long, List<Evaluated>> later = new TreeMap<>();
+        Map<Long, Instant> starts = new TreeMap<>();
         for (int index = 0; index < periods.size(); index++) {
             later.put(periods.get(index).replay, periods.subList(index + 1, periods.size()));
+            starts.put(periods.get(index).replay, periods.get(index).first);
         }
         // The rows without an id have no period, and count as older than all others.
         LaterReplays after = replay -> later.getOrDefault(replay, periods);
         move(sql, entity, "events", "replaced_events", after, true);
         move(sql, entity, "replaced_events", "events", after, false);
-        ReplayedVisits.reconcile(sql, entity, after);
+        ReplayedVisits.reconcile(sql, entity, after, starts);
     }
 
     /** Returns the periods of the replays of an entity that began after a given one, the oldest first. */

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +69,16 @@ final class ReplayedVisits {
                 });
     }
 
-    /** Rewrites the replayed visits of an entity as far as they differ from what its replays have found. */
-    static void reconcile(Sql sql, String entity, LaterReplays later) throws SQLException {
+    /**
+     * Rewrites the replayed visits of an entity as far as they differ from what its replays have found.
+     *
+     * @param starts the first time of each replay's period
+     */
+    static void reconcile(Sql sql, String entity, LaterReplays later, Map<Long, Instant> starts) throws SQLException {
         List<Part> parts = new ArrayList<>();
-        for (Part found : read(sql, "replay", "replayed_visits", "entity = ?", entity)) {
-            List<Visit> rest = List.of(found.visit);
+        List<Part> all = read(sql, "replay", "replayed_visits", "entity = ?", entity);
+        for (Part found : all) {
+            List<Visit> rest = withoutUndoneStart(found, all, starts);
             for (Evaluated period : later.than(found.replay)) {
                 rest = rest.stream()
                         .flatMap(visit -> outside(period, visit).stream())
@@ -95,6 +101,26 @@ final class ReplayedVisits {
                 visit -> Arrays.<@Nullable Object>asList(
                         entity, visit.entered, visit.geofence, visit.collection, visit.exited, visit.arrived));
         VisitTable.deleteIfLive(sql, added, visit -> keyOf(entity, visit));
+    }
+
+    /**
+     * A visit that begins before the period of its replay continues the visit of another replay, which may have been
+     * undone. It therefore reaches back only to the end of a visit that is left.
+     */
+    private static List<Visit> withoutUndoneStart(Part found, List<Part> all, Map<Long, Instant> starts) {
+        Visit visit = found.visit;
+        Instant start = starts.getOrDefault(found.replay, Instant.MIN);
+        if (!visit.entered.isBefore(start)) {
+            return List.of(visit);
+        }
+        Instant entered = all.stream()
+                .filter(other -> starts.getOrDefault(other.replay, Instant.MIN).isBefore(start)
+                        && other.visit.geofence.equals(visit.geofence)
+                        && other.visit.collection.equals(visit.collection)
+                        && !other.visit.end().isBefore(visit.entered))
+                .map(other -> other.visit.end())
+                .reduce(start, Comparators::min);
+        return entered.isBefore(visit.end()) ? List.of(visit.during(entered, visit.exited)) : List.of();
     }
 
     private static List<?> keyOf(String entity, Visit visit) {

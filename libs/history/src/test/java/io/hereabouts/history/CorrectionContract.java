@@ -1,10 +1,5 @@
 package io.hereabouts.history;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.TestInstance;
-import java.nio.file.Path;
 import static io.hereabouts.history.HistoryContract.ALL_EVENTS;
 import static io.hereabouts.history.HistoryContract.FLEET;
 import static io.hereabouts.history.HistoryContract.NOON;
@@ -26,12 +21,17 @@ import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -344,6 +344,26 @@ abstract class CorrectionContract {
 
         undo("tuesday");
         assertThat(visits()).containsExactly("depot 15-30");
+    }
+
+    @Test
+    void shouldLeaveNoPartOfAnUndoneReplayInTheVisitsThatOthersHaveContinued() throws Exception {
+        period("monday", 0, 30, true);
+        visit("monday", "depot", 10, 30);
+        visit("monday", "gate", 20, 30);
+        period("tuesday", 600, 700, true);
+        event("tuesday", "exit", "gate", 20, 600);
+        event("tuesday", "exit", "depot", 10, 700);
+        period("wednesday", 1200, 1300, true);
+        event("wednesday", "exit", "depot", 10, 1210);
+        assertThat(visits()).containsExactly("depot 10-1210", "gate 20-600");
+
+        undo("monday");
+        assertThat(visits()).containsExactly("depot 600-1210");
+
+        period("corrected", 0, 30, true);
+        visit("corrected", "depot", 15, 30);
+        assertThat(visits()).containsExactly("depot 15-1210");
     }
 
     @Test

@@ -120,6 +120,19 @@ class RepeatedReplaysTest {
     }
 
     @Test
+    void shouldFindTheSameEventsAgainInMoreDaysThanTheStateHasSpans() throws Exception {
+        List<List<String>> found = new ArrayList<>();
+        for (String id : List.of("a", "b", "c")) {
+            for (int day = 0; day < 12; day++) {
+                replay(id, day * DAY, DEPOT, ROAD, ROAD, DEPOT);
+            }
+            found.add(events().stream().map(event -> event.substring(2)).toList());
+        }
+
+        assertThat(found).allSatisfy(each -> assertThat(each).hasSize(25).isEqualTo(found.getFirst()));
+    }
+
+    @Test
     void shouldNotContinueFromAnOlderDayInTheMiddleOfAReplay() throws Exception {
         replay("monday", 0, ROAD, DEPOT);
         replay("tuesday", DAY, DEPOT, ROAD, ROAD, ROAD);
