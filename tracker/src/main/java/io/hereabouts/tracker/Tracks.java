@@ -192,9 +192,14 @@ final class Tracks {
         return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
     }
 
-    private void onUndo(String entity) {
+    /** Restores the alarms on the restored values without events, because the history still has those of their replay. */
+    private TrackedEntity onUndo(String entity, TrackedEntity rest) {
         output.storeChanged();
         unwritten.putIfAbsent(entity, context.currentSystemTimeMs());
+        EntityTrack track = load(entity, rest.getOwner(), rest);
+        track.testReplayedState();
+        boolean isOnlyReplayed = track.events().stream().allMatch(TrackerEvent::isReplayed);
+        return isOnlyReplayed ? track.toRecord(rest.getWrittenAt(), /* written= */ false) : rest;
     }
 
     private void onDelete(String entity, @Nullable TrackedEntity last, boolean isErased) {

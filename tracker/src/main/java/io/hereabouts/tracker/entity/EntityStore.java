@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -64,7 +64,7 @@ public final class EntityStore implements AutoCloseable {
     private final EntityCache cache;
     private final EntityQuota quota;
     private final DeletionListener listener;
-    private final Consumer<String> onUndo;
+    private final BiFunction<String, TrackedEntity, TrackedEntity> onUndo;
     private final Map<String, Usage> usageByOwner = new HashMap<>();
 
     /** The incomplete requests to forget entities, each with the id at which it continues. */
@@ -76,14 +76,14 @@ public final class EntityStore implements AutoCloseable {
      * Wraps a state store, and counts the entities in it. Counting takes about a second per million entities.
      *
      * @param cacheBytes the maximum heap in bytes for the decoded entities of all stores that share the quota
-     * @param onUndo receives each entity that remains after the undo of a replay has changed its state
+     * @param onUndo receives each entity that remains after the undo of a replay, and returns the state to store
      */
     public EntityStore(
             KeyValueStore<String, byte[]> store,
             EntityQuota quota,
             long cacheBytes,
             DeletionListener listener,
-            Consumer<String> onUndo) {
+            BiFunction<String, TrackedEntity, TrackedEntity> onUndo) {
         this.onUndo = onUndo;
         this.store = store;
         this.cache = new EntityCache(() -> cacheBytes / Math.max(1, quota.tasks()), store::putAll);
@@ -161,8 +161,8 @@ public final class EntityStore implements AutoCloseable {
             delete(entity, TrackedEntity.newBuilder(state).setReplays(List.of()).build(), /* isErased= */ false);
             return null;
         }
+        rest = onUndo.apply(entity, rest);
         var _ = put(entity, rest, /* isNew= */ false);
-        onUndo.accept(entity);
         return unlessForgotten(entity, rest);
     }
 

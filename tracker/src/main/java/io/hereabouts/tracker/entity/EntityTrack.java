@@ -276,6 +276,11 @@ public final class EntityTrack {
      */
     public void testState(Uptime processed) {
         live.testState(processed.until() == 0 ? 0 : Math.max(processed.until(), lastHeard));
+        testReplayedState();
+    }
+
+    /** Like {@link #testState}, for the replayed values alone. */
+    public void testReplayedState() {
         if (showsReplay()) {
             replayed.testState();
         }

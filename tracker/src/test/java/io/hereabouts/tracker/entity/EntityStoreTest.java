@@ -26,7 +26,7 @@ class EntityStoreTest {
     private final KeyValueStore<String, byte[]> stateStore = openStateStore();
     private final EntityQuota quota = new EntityQuota(1_000, 1 << 20, 1);
     private final EntityStore store =
-            new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last, isErased) -> {}, entity -> {});
+            new EntityStore(stateStore, quota, CACHE_BYTES, (entity, last, isErased) -> {}, (entity, rest) -> rest);
 
     private static KeyValueStore<String, byte[]> openStateStore() {
         var store = Stores.keyValueStoreBuilder(

@@ -186,6 +186,22 @@ class RepeatedReplaysTest {
     }
 
     @Test
+    void shouldNotRaiseAnAlarmAgainForTheValuesThatAnUndoRestores() throws Exception {
+        tracker.useRules("alarms: {heavy: {topic: 'fleet/#', test: state, raise: 'payload.load > 5'}}");
+        for (String id : List.of("a", "b")) {
+            publish(id, 0, tracker.message("fleet/7", "{\"load\": 9}"));
+            publish(id, 1, tracker.message("fleet/7", id.equals("a") ? "{\"load\": 8}" : "{\"load\": 1}"));
+            tracker.pass(Duration.ofSeconds(2));
+        }
+        assertThat(events()).containsExactly("a raised 0", "b raised 0", "b cleared 1");
+
+        undo("b");
+
+        assertThat(events()).isEmpty();
+        assertThat(van().getAlarms()).hasSize(1);
+    }
+
+    @Test
     void shouldNotRestoreAReplayThatWasUndoneFirst() throws Exception {
         replay("a", 0, ROAD, DEPOT);
         replay("b", 0, ROAD, ROAD);
