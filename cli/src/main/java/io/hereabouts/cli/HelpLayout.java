@@ -26,6 +26,7 @@ final class HelpLayout {
             new Group("Get started", "demo", "up", "help"),
             new Group("Publish and subscribe", "pub", "sub", "state", "history"),
             new Group("Work with your data", "world", "rules", "resolve", "replay", "sink", "source"),
+            new Group("Keep your data safe", "backup", "restore"),
             new Group("Find problems", "doctor", "explain", "clients", "retained", "edges", "devices", "repair"),
             new Group("Run a cluster", "topics", "edge", "router", "resolver", "tracker", "console"),
             new Group("Other tools", "password", "overlay", "completion", "perf"));

@@ -1,5 +1,7 @@
 package io.hereabouts.cli;
 
+import io.hereabouts.cli.backup.BackupCommand;
+import io.hereabouts.cli.backup.RestoreCommand;
 import io.hereabouts.cli.client.PubCommand;
 import io.hereabouts.cli.client.SubCommand;
 import io.hereabouts.cli.common.FailedException;
@@ -55,6 +57,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             HelpCommand.class,
             DoctorCommand.class,
             RepairCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             ExplainCommand.class,
             ClientsCommand.class,
             RetainedCommand.class,

@@ -3,6 +3,8 @@ package io.hereabouts.cli.damage;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import io.hereabouts.runtime.ops.Directories;
+import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.runtime.ops.ShellWords;
 import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -48,6 +50,9 @@ public final class KafkaDirectory {
     /** A line of {@code leader-epoch-checkpoint}: a leader epoch, and its first offset. */
     private static final Pattern EPOCH_ENTRY = Pattern.compile("(?m)^(\\d{1,10}) \\d+$");
 
+    /** An empty file, from the restore of a backup until Kafka has started. */
+    private static final String RESTORED = "restored";
+
     private static final int MAX_LISTED = 10;
     private static final int MAX_LINE_LENGTH = 300;
     private static final String BACKUP = "a backup of the whole data directory (see 'Backup' in the operations guide)";
@@ -86,9 +91,12 @@ public final class KafkaDirectory {
      */
     public static void prepareForStart(Path directory, TopicCatalogue topics) throws IOException {
         KafkaDirectory inspected = new KafkaDirectory(directory);
-        inspected.inspect(topic -> topic.startsWith(topics.publications())
-                || topic.equals(topics.events())
-                || topic.equals(topics.deadLetters()));
+        // A backup has no indexes. To build them, Kafka reads all segments, and would cut a log at the first damage.
+        boolean hasIndexes = !isRestored(directory);
+        inspected.inspect(topic -> hasIndexes
+                && (topic.startsWith(topics.publications())
+                        || topic.equals(topics.events())
+                        || topic.equals(topics.deadLetters())));
         List<String> losses = inspected.losses();
         if (!losses.isEmpty()) {
             throw new IOException("its data is damaged, and nothing has been changed. Restore " + BACKUP
@@ -127,6 +135,24 @@ public final class KafkaDirectory {
     /** Tests whether Kafka has run in this directory, and has not stopped cleanly. */
     public static boolean hasCrashed(Path directory) {
         return Files.exists(directory.resolve(MetadataLog.DIRECTORY)) && !Checksums.wasStoppedCleanly(directory);
+    }
+
+    /** Notes that the directory comes from a backup. Does nothing if it is missing. */
+    public static void markAsRestored(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            PrivateFiles.restrict(Files.writeString(directory.resolve(RESTORED), ""));
+            Directories.sync(directory);
+        }
+    }
+
+    /** Tests whether the directory comes from a backup, and Kafka has not started in it since. */
+    public static boolean isRestored(Path directory) {
+        return Files.exists(directory.resolve(RESTORED));
+    }
+
+    /** Call this after Kafka has started. */
+    public static void markAsStarted(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(RESTORED));
     }
 
     /** Stores the checksums with which the next start detects damage. Call this after Kafka has stopped. */

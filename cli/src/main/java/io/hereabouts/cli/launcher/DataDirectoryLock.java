@@ -7,12 +7,16 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** Locks a data directory, because two processes in it would corrupt each other's Kafka log or state store. */
 public final class DataDirectoryLock implements AutoCloseable {
+
+    /** The subdirectory in which a backup is unpacked. It exists until the restore is complete. */
+    public static final String RESTORING = ".restoring";
 
     private final FileChannel channel;
 
@@ -40,6 +44,14 @@ public final class DataDirectoryLock implements AutoCloseable {
         channel.close();
         throw new IOException(directory.toAbsolutePath()
                 + " is in use by another Hereabouts process: stop that process, or set 'data' to another directory");
+    }
+
+    /** Refuses a directory that has only a part of a backup. */
+    public static void requireRestored(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(RESTORING))) {
+            throw new IOException("the restore of " + directory.toAbsolutePath()
+                    + " is not complete; run 'hereabouts restore' again");
+        }
     }
 
     private static FileChannel open(Path directory) throws IOException {

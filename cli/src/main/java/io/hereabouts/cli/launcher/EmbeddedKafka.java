@@ -38,6 +38,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 public final class EmbeddedKafka implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CATCH_UP_AFTER_RESTORE = Duration.ofMinutes(15);
     private static final String VOTERS = "controller.quorum.voters";
 
     private final KafkaRaftServer server;
@@ -79,6 +80,11 @@ public final class EmbeddedKafka implements AutoCloseable {
         Path log = data.toAbsolutePath();
         Properties settings = settings(log, ports);
         Properties defaults = settings(log, ports);
+        if (KafkaDirectory.isRestored(log)) {
+            // All records of an old backup are past their retention, also those that the recorder, the routers and the
+            // tracker have yet to read. By default, Kafka would delete them 30 s after its start.
+            settings.put("log.initial.task.delay.ms", String.valueOf(CATCH_UP_AFTER_RESTORE.toMillis()));
+        }
         customize.accept(settings);
         format(log, settings);
         boolean isAlone = Objects.equals(settings.get(VOTERS), defaults.get(VOTERS));
@@ -90,6 +96,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         try {
             server.startup();
             kafka.awaitReady(settings);
+            KafkaDirectory.markAsStarted(log);
             return kafka;
         } catch (IOException | InterruptedException | RuntimeException e) {
             kafka.close();

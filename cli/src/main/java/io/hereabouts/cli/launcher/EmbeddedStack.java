@@ -81,6 +81,10 @@ public final class EmbeddedStack implements AutoCloseable {
         try {
             step("settings", () -> requireOrdinary(settings));
             started.add(step("stack", () -> DataDirectoryLock.acquire(settings.data())));
+            step("stack", () -> {
+                DataDirectoryLock.requireRestored(settings.data());
+                return settings;
+            });
             step("edge", () -> {
                 Edge.checkPortsAndFiles(settings);
                 return settings;

@@ -84,6 +84,8 @@ class HelpExamplesIT {
         changeTheWorldAndTheRules();
         publishAndQuery();
         administerClients();
+        run("backup", "saved ");
+        run("restore", "restored ");
         runSeparateProcesses();
 
         assertThat(executed)
