@@ -120,18 +120,24 @@ public final class RulesText {
 
     /**
      * Returns the text in which a rule is replaced, or is added as the last of its key. A publish rule gets its name as
-     * its {@code topic}, unless it has one. With another topic, it is renamed and keeps its place.
+     * its {@code topic}, unless it has one. With another topic, it is renamed and keeps its place. If an earlier
+     * publish rule would keep it from ever applying, it precedes the first such rule instead.
      */
     public String with(String key, String name, ObjectNode rule) {
-        return edit(
-                key,
-                name,
-                key.equals(PUBLISH)
-                        ? JsonMappers.PLAIN
-                                .createObjectNode()
-                                .put("topic", name)
-                                .setAll(rule)
-                        : rule);
+        if (!key.equals(PUBLISH)) {
+            return edit(key, name, rule);
+        }
+        ObjectNode named =
+                JsonMappers.PLAIN.createObjectNode().put("topic", name).setAll(rule);
+        int index = indexOf(key, name);
+        List<String> earlier = index < 0 ? namesUnder(key) : namesUnder(key).subList(0, index);
+        int before = CoveredRules.firstCovering(earlier, named.path("topic").asText());
+        if (before < 0) {
+            return edit(key, name, named);
+        }
+        Change insertion = new Change(/* index= */ -1, before, name, named);
+        Change removal = new Change(index, /* before= */ -1, name, null);
+        return edit(Map.of(key, index < 0 ? List.of(insertion) : List.of(insertion, removal)));
     }
 
     /** Returns the text without a rule. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,12 +43,31 @@ class RulesTextTest {
     }
 
     @Test
+    void shouldPutAPublishRuleBeforeTheFirstRuleThatWouldHideIt() throws Exception {
+        String wide = "publish:\n- {topic: gps/#}\n";
+        RulesText text = RulesText.of(wide + "- {topic: b} # Buses\n");
+        String first = "publish:\n- {topic: gps/7}\n- {topic: gps/#}\n";
+
+        assertThat(text.with("publish", "gps/7", rule("{}"))).isEqualTo(first + "- {topic: b} # Buses\n");
+        assertThat(text.with("publish", "b", rule("topic: gps/7"))).isEqualTo(first);
+        assertThat(text.with("publish", "c", rule("{}"))).isEqualTo(wide + "- {topic: b} # Buses\n- {topic: c}\n");
+    }
+
+    @Test
+    void shouldReportASyntaxErrorInItsOwnLine() {
+        String valid = "silence:\n  a: {topic: a}\n\n  # Comment\n";
+        for (String wrong : List.of("\tb: {}\n", " b: {}\n", "  b: 'open\n\n", "  b\n  c: {}\n", "  b: {after: 9\n\n")) {
+            assertThatThrownBy(() -> RulesText.of(valid + wrong)).hasMessageContaining("line 5:");
+        }
+    }
+
+    @Test
     void shouldAppendANewRuleToItsKeyAndANewKeyToTheDocument() throws Exception {
         RulesText text = RulesText.of(DOCUMENT);
 
         assertThat(text.with("silence", "7", rule("after: 5")))
                 .isEqualTo(DOCUMENT.replace("900\n", "900\n    '7': {after: 5}\n"));
-        assertThat(text.with("publish", "a", rule("{}"))).isEqualTo(DOCUMENT.replace("'#'}\n", "'#'}\n- {topic: a}\n"));
+        assertThat(text.with("publish", "a", rule("{}"))).isEqualTo(DOCUMENT.replace(GPS, GPS + "- {topic: a}\n"));
         assertThat(text.with("subscriptions", "fast", rule("content-filter: payload.speed > 50")))
                 .isEqualTo(DOCUMENT + "subscriptions:\n  fast: {content-filter: payload.speed > 50}\n");
     }

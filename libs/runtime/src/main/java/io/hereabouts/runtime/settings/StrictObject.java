@@ -29,6 +29,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.scanner.ScannerException;
 
 /**
  * An object in a YAML or JSON document, which the caller reads key by key. An invalid value does not stop the reading:
@@ -110,8 +112,7 @@ public final class StrictObject {
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith(" "))
                     .collect(Collectors.joining(": "));
-            Integer line = e.getLocation() == null ? null : e.getLocation().getLineNr();
-            throw new InvalidDocumentException(line, (isJson ? "malformed JSON: " : "") + reason);
+            throw new InvalidDocumentException(lineOf(e, text), (isJson ? "malformed JSON: " : "") + reason);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -124,6 +125,19 @@ public final class StrictObject {
                     file.problems.values().stream().flatMap(Set::stream).toList());
         }
         return Objects.requireNonNull(result);
+    }
+
+    /** Jackson locates a syntax error of YAML at the last valid token, which can be many lines before the error. */
+    private static @Nullable Integer lineOf(JsonProcessingException error, String text) {
+        return switch (error.getCause()) {
+            // The context is the beginning of a token that never ends, such as a text without its closing quote.
+            case ScannerException yaml
+            when yaml.getContextMark() != null -> yaml.getContextMark().getLine() + 1;
+            // At the end of the text, a bracket is missing after the last valid token.
+            case MarkedYAMLException yaml when yaml.getProblemMark() != null && yaml.getProblemMark().getIndex() < text.codePointCount(0, text.length()) -> yaml.getProblemMark().getLine() + 1;
+            case null, default ->
+                error.getLocation() == null ? null : error.getLocation().getLineNr();
+        };
     }
 
     private static String anObject(Source file) {
