@@ -101,7 +101,7 @@ public final class JavalinServer {
             throws IOException {
         String error = Objects.toString(
                 request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(response.getStatus()));
-        var body = new ErrorBody(error, ErrorCode.of(response.getStatus()), null, null);
+        var body = new ErrorBody(error, ErrorCode.of(response.getStatus()), null, null, null);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         response.write(true, ByteBuffer.wrap(Request.JSON.writeValueAsBytes(body)), callback);
         return true;

@@ -189,6 +189,7 @@ public final class Logins {
                 .put("canLogOut", hasLogin)
                 .put("embedded", PathPrefixes.isEmbedded(http))
                 .put("canPublish", caller.publishes())
+                .put("limited", isLimited(caller))
                 .put("user", caller.user().orElse(null))
                 .put("propertyPrefix", config.names().prefix())
                 .put("backgroundTiles", config.backgroundTiles().isPresent() ? "api/background/{z}/{x}/{y}" : null)
@@ -205,6 +206,12 @@ public final class Logins {
                 .put("port", config.edge().getPort())
                 .put("tls", config.edgeHasTls());
         return session;
+    }
+
+    /** Returns whether the caller may read the state or the history of only some entities. */
+    private static boolean isLimited(Caller caller) {
+        return (caller.may(Permission.READ_STATE) && !caller.state().isAll())
+                || (caller.may(Permission.READ_HISTORY) && !caller.history().isAll());
     }
 
     /**

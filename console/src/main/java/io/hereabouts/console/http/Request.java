@@ -220,7 +220,9 @@ public final class Request {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new HttpStatusException(400, name + ": " + e.getMessage(), name);
+            HttpStatusException refusal = new HttpStatusException(400, name + ": " + e.getMessage(), name);
+            refusal.initCause(e);
+            throw refusal;
         }
     }
 

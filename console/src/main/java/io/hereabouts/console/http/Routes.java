@@ -53,6 +53,7 @@ public final class Routes {
 
     private final RoutesConfig routes;
     private final Logins logins;
+    private final IdempotencyKeys keys = new IdempotencyKeys();
 
     /**
      * Limits the concurrent API requests to 128, so that enough of the server's threads remain for logins and
@@ -66,10 +67,7 @@ public final class Routes {
     public Routes(RoutesConfig routes, Logins logins) {
         this.routes = routes;
         this.logins = logins;
-        routes.exception(
-                HttpStatusException.class,
-                (e, http) -> refuse(
-                        http, e.status(), new ErrorBody(String.valueOf(e.getMessage()), e.code(), null, e.field())));
+        routes.exception(HttpStatusException.class, (e, http) -> refuse(http, e.status(), ErrorBody.of(e)));
         routes.exception(HttpResponseException.class, (e, http) -> refuse(http, e.getStatus(), e.getMessage()));
         routes.exception(
                 InvalidDescriptorException.class,
@@ -123,6 +121,15 @@ public final class Routes {
         }));
     }
 
+    /**
+     * Returns an endpoint that a client can retry with the header {@code Idempotency-Key}; see {@link IdempotencyKeys}.
+     *
+     * @param write returns its answer instead of sending it, and reports each failure by an exception
+     */
+    public Endpoint idempotent(Endpoint write) {
+        return request -> keys.answer(request, write);
+    }
+
     private void register(HandlerType method, String path, Endpoint limited) {
         Handler handler = http -> limited.answer(logins.authenticate(http.status(204)));
         if (method.equals(HandlerType.GET)) {
@@ -162,7 +169,7 @@ public final class Routes {
 
     private static void refuse(
             Context http, int status, ErrorCode code, @Nullable String error, @Nullable String path) {
-        refuse(http, status, new ErrorBody(String.valueOf(error), code, path, null));
+        refuse(http, status, new ErrorBody(String.valueOf(error), code, path, null, null));
     }
 
     private static void refuse(Context http, int status, ErrorBody body) {

@@ -86,7 +86,7 @@ public final class LiveApi implements AutoCloseable {
     public void addTo(Routes routes) {
         routes.addSelfAuthorizing(HandlerType.GET, Routes.LIVE_PATH, this::stream);
         routes.addSelfAuthorizing(HandlerType.POST, Routes.LIVE_PATH, this::stream);
-        routes.addPublishing("/api/publish", this::publish);
+        routes.addPublishing("/api/publish", routes.idempotent(this::publish));
         routes.addPublishing(Routes.PUBLISH_PATH_PREFIX + "<topic>", this::publishPayload);
     }
 

@@ -92,14 +92,14 @@ public final class OperationsApi implements AutoCloseable {
                 request -> edges(request)
                         .diagnose(request.http().pathParam("id"), Map.of())
                         .client());
-        routes.add(POST, "/api/clients/{id}/disconnect", ADMINISTER, request -> {
+        routes.add(POST, "/api/clients/{id}/disconnect", ADMINISTER, routes.idempotent(request -> {
             edges(request).disconnect(request.http().pathParam("id"));
             return null;
-        });
-        routes.add(DELETE, "/api/clients/{id}", ADMINISTER, request -> {
+        }));
+        routes.add(DELETE, "/api/clients/{id}", ADMINISTER, routes.idempotent(request -> {
             edges(request).endSession(request.http().pathParam("id"));
             return null;
-        });
+        }));
         routes.add(GET, "/api/retained", ADMINISTER, request -> {
             String filter = request.query("filter");
             return edges(request)
@@ -113,14 +113,25 @@ public final class OperationsApi implements AutoCloseable {
                 DELETE,
                 "/api/retained",
                 ADMINISTER,
-                request -> Map.of(
-                        "cleared", edges(request).clearRetained(request.query("filter"), request.query("entity"))));
+                routes.idempotent(request -> Map.of("cleared", clearRetained(request))));
         routes.addSelfAuthorizing(POST, "/api/explain", this::explain);
         new DevicesApi(this::edges, Clock.systemUTC()).addTo(routes);
     }
 
     private Edges edges(Request request) {
         return new Edges(edges, request.authorization());
+    }
+
+    private long clearRetained(Request request) {
+        String filter = request.query("filter");
+        String entity = request.query("entity");
+        if (!request.flag("withoutEntity")) {
+            return edges(request).clearRetained(filter, entity);
+        }
+        if (!entity.isEmpty()) {
+            throw new HttpStatusException(400, "withoutEntity: cannot be combined with entity");
+        }
+        return edges(request).clearRetainedWithoutEntity(filter);
     }
 
     private EdgeList listEdges(Request request) {

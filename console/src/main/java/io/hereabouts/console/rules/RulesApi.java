@@ -123,10 +123,10 @@ public final class RulesApi implements AutoCloseable {
         routes.add(GET, "/api/rules/status", ADMINISTER, Routes.limited(reads, request -> status()));
         // An editor that validates a file cannot log in.
         routes.addSelfAuthorizing(GET, "/api/rules/schema", request -> schema);
-        routes.add(PUT, "/api/rules", ADMINISTER, listingProblems(this::putAll));
-        routes.add(PATCH, "/api/rules", ADMINISTER, listingProblems(this::patch));
-        routes.add(PUT, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::putOne));
-        routes.add(DELETE, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(this::deleteOne));
+        routes.add(PUT, "/api/rules", ADMINISTER, listingProblems(routes.idempotent(this::putAll)));
+        routes.add(PATCH, "/api/rules", ADMINISTER, listingProblems(routes.idempotent(this::patch)));
+        routes.add(PUT, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(routes.idempotent(this::putOne)));
+        routes.add(DELETE, "/api/rules/{key}/<name>", ADMINISTER, listingProblems(routes.idempotent(this::deleteOne)));
         new SecretUrls(config.secrets()).addTo(routes);
         new WebhookTestApi(config, store, monitor).addTo(routes);
     }

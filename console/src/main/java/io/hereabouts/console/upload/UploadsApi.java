@@ -147,12 +147,12 @@ public final class UploadsApi implements AutoCloseable {
             ImportChoices given = choices(request.body(JsonNode.class));
             return preview(upload(request), given, request.caller());
         });
-        routes.add(HandlerType.POST, "/api/uploads/{id}/import", write, request -> {
+        routes.add(HandlerType.POST, "/api/uploads/{id}/import", write, routes.idempotent(request -> {
             ImportChoices given = choices(request.body(JsonNode.class));
             Outcome outcome = write(upload(request), given, request.caller(), request.flag("discard"));
             uploads.delete(request.http().pathParam("id"));
             return outcome;
-        });
+        }));
     }
 
     private Begun begin(Request request) throws IOException {

@@ -97,9 +97,13 @@ public final class EntitiesApi {
                 ENTITY,
                 Permission.READ_WORLD,
                 Routes.limited(lookups, request -> tagged(request, existing(request))));
-        routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, this::put);
-        routes.add(HandlerType.PATCH, ENTITY, Permission.WRITE_WORLD, Routes.limited(lookups, this::patch));
-        routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, this::delete);
+        routes.add(HandlerType.PUT, ENTITY, Permission.WRITE_WORLD, routes.idempotent(this::put));
+        routes.add(
+                HandlerType.PATCH,
+                ENTITY,
+                Permission.WRITE_WORLD,
+                Routes.limited(lookups, routes.idempotent(this::patch)));
+        routes.add(HandlerType.DELETE, ENTITY, Permission.WRITE_WORLD, routes.idempotent(this::delete));
     }
 
     private Routes.Endpoint scanning(Routes.Endpoint endpoint) {

@@ -195,7 +195,15 @@ public final class Edges {
 
     /** Clears the messages that {@link #retained} lists, in batches, and returns their number. */
     public long clearRetained(String filter, String entity) {
-        Map<String, String> query = selection(filter, entity);
+        return clearRetained(selection(filter, entity));
+    }
+
+    /** Clears the messages of a topic filter that are about no entity, and returns their number. */
+    public long clearRetainedWithoutEntity(String filter) {
+        return clearRetained(new HashMap<>(Map.of("filter", filter, "without-entity", "true")));
+    }
+
+    private long clearRetained(Map<String, String> query) {
         long cleared = 0;
         String next = "";
         while (next != null) {

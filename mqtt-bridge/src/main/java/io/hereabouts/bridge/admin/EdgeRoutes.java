@@ -124,7 +124,11 @@ public final class EdgeRoutes {
                 "/retained",
                 List.of("edge", "filter", "entity", "bbox", "limit", "after"),
                 route(retained::list));
-        endpoint.serve("DELETE", "/retained", List.of("edge", "filter", "entity", "after"), route(retained::clear));
+        endpoint.serve(
+                "DELETE",
+                "/retained",
+                List.of("edge", "filter", "entity", "without-entity", "after"),
+                route(retained::clear));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(
                 "POST", "/clients/disconnect", ofClient, route((caller, query) -> disconnect(caller, query, false)));

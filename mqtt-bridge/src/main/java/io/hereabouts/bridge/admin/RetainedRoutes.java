@@ -80,8 +80,10 @@ public final class RetainedRoutes {
         }
         // The index of a cursor counts earlier messages, which the previous request has cleared.
         var paging = new Paging(new Paging.Cursor(Paging.parse(query).after().key(), 0), Paging.MAX_LIMIT);
-        Paging.Page<RetainedKey> page =
-                page(retained.from(first(paging)), filter, entity(query), paging, RetainedMessage::key);
+        boolean withoutEntity = query.containsKey("without-entity");
+        var candidates = retained.from(first(paging))
+                .filter(message -> !withoutEntity || message.key().entity().isEmpty());
+        Paging.Page<RetainedKey> page = page(candidates, filter, entity(query), paging, RetainedMessage::key);
         AUDIT.warn(
                 "clearing retained messages={} filter={} entity={} by user={}",
                 page.items().size(),

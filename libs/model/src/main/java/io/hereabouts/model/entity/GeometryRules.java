@@ -35,7 +35,8 @@ public final class GeometryRules {
      * cut at the antimeridian as in an import, and is normalized so that equal geometries have equal WKT.
      *
      * @param sent the client's geometry, which this method modifies
-     * @throws IllegalArgumentException if the geometry has a {@link #problem}, or if its {@link NodingCost} is too high
+     * @throws InvalidTopologyException if the geometry has an {@link #invalidity} at a known position
+     * @throws IllegalArgumentException if the geometry has another {@link #problem}, or if its {@link NodingCost} is too high
      */
     public static Geometry canonical(Geometry sent) {
         sent.apply((CoordinateFilter) c -> c.setCoordinate(new CoordinateXY(snapToZero(c.x), snapToZero(c.y))));
@@ -48,7 +49,8 @@ public final class GeometryRules {
             // The normalized form is checked, so that the outcome is the same when a stored geometry is read again.
             Geometry normalized = geometry.norm();
             NodingCost.requireCheapNoding(normalized);
-            refuse(problem(geometry));
+            requireValidTopology(geometry);
+            refuse(problemOfParts(geometry));
             return normalized;
         } catch (TopologyException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -68,7 +70,7 @@ public final class GeometryRules {
         Geometry unrolled = Antimeridian.unrolled(geometry);
         cuts.spend(Antimeridian.crossings(unrolled));
         NodingCost.requireCheapNoding(unrolled);
-        refuse(invalidity(unrolled));
+        requireValidTopology(unrolled);
         return Antimeridian.cut(unrolled);
     }
 
@@ -117,12 +119,21 @@ public final class GeometryRules {
      * @return an error message with the coordinate at fault; empty if the geometry is valid
      */
     public static Optional<String> invalidity(Geometry geometry) {
+        return Optional.ofNullable(new IsValidOp(geometry).getValidationError()).map(GeometryRules::describe);
+    }
+
+    private static void requireValidTopology(Geometry geometry) {
         TopologyValidationError error = new IsValidOp(geometry).getValidationError();
-        if (error == null) {
-            return Optional.empty();
+        if (error != null) {
+            throw error.getCoordinate() == null
+                    ? new IllegalArgumentException(describe(error))
+                    : new InvalidTopologyException(describe(error), error.getCoordinate());
         }
+    }
+
+    private static String describe(TopologyValidationError error) {
         Coordinate at = error.getCoordinate();
-        return Optional.of(error.getMessage() + (at == null ? "" : " at " + at.x + " " + at.y));
+        return error.getMessage() + (at == null ? "" : " at " + at.x + " " + at.y);
     }
 
     /**
