@@ -402,7 +402,7 @@ describe('rulebook.js', () => {
         test.mock.method(globalThis, 'fetch', async (url, { method }) => {
             if (method === 'PATCH') silence = afterFailure;
             return method === 'PATCH' || url.endsWith('status')
-                ? Response.json({ error: 'Kafka is slow' }, { status: 503 })
+                ? Response.json({ error: 'Kafka is slow', code: 'unavailable' }, { status: 503 })
                 : Response.json({ silence }, { headers: { ETag: '"7"' } });
         });
         await assert.rejects(saveRules(changes), /Kafka is slow/);

@@ -1,19 +1,11 @@
 // The entry point of the page. It shows the login form if necessary, and then loads the views.
 
-import { get, post, request, session, settled, statusOf } from './common/api.js';
-import { $, fill, findAll, h, valuesOf } from './common/dom.js';
+import { get, session, settled, statusOf } from './common/api.js';
+import './common/clicks.js';
+import { $, findAll } from './common/dom.js';
+import { logIn, showUser } from './login.js';
 import { replace, state, update, watch } from './common/state.js';
 import { messageOf, required } from './common/values.js';
-
-/** Loads the page with the new login. In a frame, the browser may have refused the cookie. */
-async function enter() {
-    if (window === top || (await get('session')).authenticated) return location.reload();
-    fill(
-        $('login-error'),
-        'Your password is right, but your browser keeps no login in this frame. ',
-        h('a', { href: location.href, target: '_blank' }, 'Open the map in a new tab.'),
-    );
-}
 
 /** Returns the views that work with the user's permissions and grants. The first one is the default. */
 function usableViews() {
@@ -26,20 +18,6 @@ function usableViews() {
         operations: administer,
     };
     return Object.entries(isUsable).flatMap(([view, usable]) => (usable ? [view] : []));
-}
-
-function login() {
-    findAll(document, 'nav, main').forEach((part) => (part.hidden = true));
-    $('login').hidden = false;
-    // A frame must not take the focus from the page around it.
-    if (window === top) $('login').querySelector('input')?.focus();
-    $('login').onsubmit = (event) => {
-        event.preventDefault();
-        const { user, password } = valuesOf($('login'));
-        post('session', { user, password })
-            .then(enter)
-            .catch((error) => ($('login-error').textContent = error.message));
-    };
 }
 
 /** Reports it if only the console or only the edges have a security file, or if an edge has refused that file. */
@@ -64,13 +42,7 @@ async function start() {
     tabs.forEach((tab) => (tab.onclick = () => update({ view: tab.value, entity: '', follow: '', range: '' })));
     const views = usableViews();
     tabs.forEach((tab) => (tab.hidden = !views.includes(tab.value)));
-    $('user').textContent = session.user ?? '';
-    Object.assign($('logout'), {
-        hidden: !session.secured || (session.authenticated && !session.canLogOut),
-        textContent: session.authenticated ? 'Log out' : 'Log in',
-        onclick: () =>
-            !session.authenticated ? login() : request('DELETE', 'session').finally(() => location.reload()),
-    });
+    showUser();
     if (views.length === 0) {
         $('starting').textContent = 'There is nothing to show. To see the map, ask for the permission read-state.';
         return;
@@ -115,7 +87,7 @@ try {
         if (location.protocol === 'https:' && !session.mqtt.tls) Object.assign(session.mqtt, { port: 8883, tls: true });
     }
     $('starting').textContent = '';
-    await (session.authenticated || Object.values(session.permissions).includes(true) ? start() : login());
+    await (session.authenticated || Object.values(session.permissions).includes(true) ? start() : logIn());
 } catch (error) {
     $('starting').textContent = `${messageOf(error)} Then reload this page.`;
 }

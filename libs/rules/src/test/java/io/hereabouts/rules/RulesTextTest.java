@@ -56,7 +56,8 @@ class RulesTextTest {
     @Test
     void shouldReportASyntaxErrorInItsOwnLine() {
         String valid = "silence:\n  a: {topic: a}\n\n  # Comment\n";
-        for (String wrong : List.of("\tb: {}\n", " b: {}\n", "  b: 'open\n\n", "  b\n  c: {}\n", "  b: {after: 9\n\n")) {
+        for (String wrong :
+                List.of("\tb: {}\n", " b: {}\n", "  b: 'open\n\n", "  b\n  c: {}\n", "  b: {after: 9\n\n")) {
             assertThatThrownBy(() -> RulesText.of(valid + wrong)).hasMessageContaining("line 5:");
         }
     }

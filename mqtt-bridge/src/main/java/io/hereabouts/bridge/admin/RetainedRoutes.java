@@ -82,7 +82,7 @@ public final class RetainedRoutes {
         var paging = new Paging(new Paging.Cursor(Paging.parse(query).after().key(), 0), Paging.MAX_LIMIT);
         boolean withoutEntity = query.containsKey("without-entity");
         var candidates = retained.from(first(paging))
-                .filter(message -> !withoutEntity || message.key().entity().isEmpty());
+                .filter(message -> !withoutEntity || message.key().entityId().isEmpty());
         Paging.Page<RetainedKey> page = page(candidates, filter, entity(query), paging, RetainedMessage::key);
         AUDIT.warn(
                 "clearing retained messages={} filter={} entity={} by user={}",

@@ -1,14 +1,11 @@
-// The form of the Subscribe view, which edits the subscription in the page's state, and a map preview of the entities
-// that the subscription selects.
+// The form of the Subscribe view, which edits the subscription in the page's state.
 
-import { ApiError, getEntity, latest, post, session, settled } from '../common/api.js';
-import { chartNeighborhood } from './buildhistory.js';
+import { getEntity, session } from '../common/api.js';
 import { suggestCategories } from '../map/categories.js';
 import { choose } from '../map/choices.js';
-import { $, closer, fill, findAll, h, help } from '../common/dom.js';
+import { $, closer, fill, h, help } from '../common/dom.js';
 import {
     appendStage,
-    firstOpenStage,
     including,
     isComplete,
     isSpatial,
@@ -19,20 +16,17 @@ import {
     setEvents,
     stagesOf,
 } from './draft.js';
-import { mark } from './editor.js';
-import { isPaste, nearest } from './jsontext.js';
-import { drawCircle, drawShape, entitiesAt, fit, geoJson, map, overlay, use } from '../map/map.js';
+import { drawCircle, drawShape, entitiesAt, geoJson, use } from '../map/map.js';
 import { picker, suggestEntities } from '../common/picker.js';
-import { worldChanged } from '../common/signals.js';
+import { evaluate, report, revealExtent } from './preview.js';
+import { circleReference, nameOf } from './references.js';
 import './snippets.js';
-import { state, subscription, update, userProperties, watch } from '../common/state.js';
+import { state, subscription, update, watch } from '../common/state.js';
 import { stageColour } from '../map/styles.js';
-import { count, number, required } from '../common/values.js';
+import { required } from '../common/values.js';
 
-/** @import { Answer, Entity, GeoJson, ResolvedStage } from '#api' */
+/** @import { Entity } from '#api' */
 /** @import { EventOf, Properties } from '#elements' */
-/** @import { Feature } from 'ol' */
-/** @import { Extent } from 'ol/extent.js' */
 /** @import { Reference, Stage } from './draft.js' */
 /** @import { DrawnCircle } from '../map/map.js' */
 
@@ -41,14 +35,8 @@ const RELATIONS = 'intersects dwithin within coveredBy contains covers crosses o
 );
 const EVENTS = ['enter', 'exit', 'inside', 'dwell', 'cross'];
 
-const showStages = overlay(1);
-const showGeofence = overlay(1);
-
 /** The subscription that the form shows. The controls modify this object, and then call `save` or `change`. */
 let draft = subscription();
-
-/** True from a paste into the JSON editor until the map has shown the result. */
-let isPasted = false;
 
 /** Stores the draft in the page's state without rendering the form again, so that the user can continue typing. */
 const save = () => update({ json: JSON.stringify(draft) });
@@ -129,15 +117,6 @@ function pick(edit) {
 }
 
 /**
- * Fits the map to an extent, unless the extent is empty or already completely in view.
- *
- * @param {Extent} extent
- */
-function revealExtent(extent) {
-    if (!ol.extent.isEmpty(extent) && !ol.extent.containsExtent(map.getView().calculateExtent(), extent)) fit(extent);
-}
-
-/**
  * Returns a search field for entities. Choosing an entity calls `edit` with its id, and moves the map to the entity
  * unless it is already in view.
  *
@@ -183,16 +162,6 @@ function referenceControls(stage, index) {
      */
     const refer = (reference, included = true) =>
         (stage.references = orAbsent(including(stage.references, reference, included)));
-    /** @param {DrawnCircle} circle */
-    const around = ({ centre, metres }) => {
-        refer({ wkt: `POINT (${centre.join(' ')})` });
-        stage.where = { relation: 'dwithin', distance: metres };
-    };
-    /** @param {Reference} reference */
-    const nameOf = (reference) =>
-        typeof reference === 'string'
-            ? reference
-            : (reference.geometry?.type ?? required(reference.wkt).split('(')[0]).toLowerCase();
     return [
         h(
             'div.chips',
@@ -210,7 +179,7 @@ function referenceControls(stage, index) {
         h(
             'div.chips',
             h('button', { onclick: () => pick(refer) }, 'Entity'),
-            circleButton(around),
+            circleButton((circle) => refer(circleReference(circle))),
             shapeButton('Line', 'LineString', refer),
             shapeButton('Polygon', 'Polygon', refer),
         ),
@@ -397,126 +366,10 @@ function render() {
     evaluate();
 }
 
-/**
- * Shows an error next to the control that it is about, and in the JSON editor. Without an error, it clears both.
- *
- * @param {Error | undefined} error
- */
-function report(error) {
-    const slots = findAll($('form'), '[data-path]');
-    slots.forEach((slot) => fill(slot));
-    if (!error) return mark(null);
-    const path = error instanceof ApiError ? error.path || (error.field ? `$.${error.field}` : '$') : '$';
-    const paths = slots.map((slot) => required(slot.dataset.path));
-    const slot = slots[paths.indexOf(nearest(path, paths))];
-    if (slot) fill(slot, error.message.replace(`${path}: `, ''));
-    mark({ message: error.message, path });
-}
-
-/**
- * @param {GeoJson} geometry
- * @param {{colour?: string, dashed?: boolean, pale?: boolean}} look
- */
-const feature = (geometry, look) => new ol.Feature({ geometry: geoJson.readGeometry(geometry), ...look });
-
-/**
- * @param {ResolvedStage} stage
- * @param {number} index
- */
-function featuresOf({ references, features, selected }, index) {
-    const colour = stageColour(index);
-    const metres = stages()[index]?.where?.distance ?? 0;
-    // A reference point with a distance is drawn as a circle with that radius.
-    /**
-     * @param {GeoJson} geometry
-     * @returns {GeoJson}
-     */
-    const reach = (geometry) =>
-        metres > 0 && geometry.type === 'Point'
-            ? {
-                  type: 'Polygon',
-                  coordinates: ol.geom.Polygon.circular(geometry.coordinates, metres, 96).getCoordinates(),
-              }
-            : geometry;
-    /** @param {ResolvedStage['features']} of */
-    const geometries = (of) => of.flatMap((each) => each.geometry ?? []);
-    return [
-        ...geometries(references).map((each) => feature(reach(each), { colour, dashed: true })),
-        ...geometries(features).map((each) => feature(each, { colour, pale: !selected })),
-    ];
-}
-
-/**
- * Brings the selected entities into view. If no entity is selected, brings all drawn features into view.
- *
- * @param {Feature[]} drawn
- */
-function revealResult(drawn) {
-    const result = drawn.filter((each) => !each.get('pale') && !each.get('dashed'));
-    const extents = (result.length ? result : drawn).map((each) => required(each.getGeometry()).getExtent());
-    revealExtent(extents.reduce((all, each) => ol.extent.extend(all, each), ol.extent.createEmpty()));
-}
-
-/** @param {Partial<Answer<'post', 'resolve'>>} resolution */
-function showResolution({ stages: resolved = [], warnings = [] }) {
-    $('form')
-        .querySelectorAll('output')
-        .forEach((badge, index) => {
-            const stage = resolved[index];
-            fill(
-                badge,
-                stage &&
-                    (stage.moving
-                        ? 'by location'
-                        : [
-                              count(stage.count, 'entity', 'entities'),
-                              stage.features.length < stage.count && `, ${number(stage.features.length)} drawn`,
-                          ]),
-            );
-        });
-    // The form has no place for warnings while it cannot show the JSON.
-    document.getElementById('warnings')?.replaceChildren(...warnings.map((warning) => `${warning} `));
-}
-
-/**
- * Validates and resolves the draft on the server, and shows the result on the map. An incomplete stage is not reported
- * as an error; only the stages before it are resolved.
- */
-const evaluate = latest(
-    200,
-    async (signal) => {
-        const open = firstOpenStage(draft);
-        const descriptor = open < 0 ? draft.neighborhood : open > 0 && { stages: stages().slice(0, open) };
-        const properties = open < 0 ? userProperties() : { geofence: userProperties().geofence };
-        $('subscribe').disabled = open >= 0;
-        const [resolution, constraint] = await Promise.all([
-            settled(descriptor && session.permissions.readWorld ? post('resolve', descriptor, signal) : undefined),
-            settled(post('constraint', { properties, location: state.location || null }, signal)),
-        ]);
-        signal.throwIfAborted();
-        const ofStages = resolution.value?.stages?.flatMap(featuresOf) ?? [];
-        const ofGeofence = constraint.value?.area ? [feature(constraint.value.area, { dashed: true })] : [];
-        showStages(ofStages);
-        showGeofence(ofGeofence);
-        showResolution(resolution.value ?? {});
-        const isMoving = Boolean(resolution.value?.stages.some(({ moving }) => moving));
-        chartNeighborhood(descriptor && resolution.value && open < 0 ? { descriptor, isMoving } : null);
-        if (isPasted) revealResult([...ofStages, ...ofGeofence]);
-        isPasted = false;
-        report(resolution.error ?? constraint.error);
-    },
-    report,
-);
-
 render();
 watch(['json', 'location'], () => {
     if (state.json === JSON.stringify(draft)) return evaluate();
     draft = subscription();
     if (state.view === 'subscribe') use(null);
     render();
-});
-worldChanged.listen(() => evaluate());
-$('json').addEventListener('input', (event) => {
-    isPasted = event instanceof InputEvent && isPaste(event) && $('json').ariaInvalid === 'false';
-    evaluate();
 });

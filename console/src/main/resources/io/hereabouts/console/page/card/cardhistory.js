@@ -19,6 +19,9 @@ import { loadPresence, loadVisits } from '../history/visits.js';
 /** @import { Entity, StateFeature } from '#api' */
 /** @import { Range } from '../history/range.js' */
 
+const FORBIDDEN =
+    'You may not see the history of this entity. If it is a place, none of your entities has a visit in this period.';
+
 /**
  * @typedef {object} Subject
  * @property {string} id
@@ -115,7 +118,7 @@ async function load(range, signal) {
         // A user who may read only some vehicles still sees their visits to a site.
         const visited = await loadVisits('geofence', id, range, { open: opener(range) }, signal);
         signal.throwIfAborted();
-        patch(visits, visited.content);
+        patch(visits, visited.visits.length ? visited.content : h('p.hint', FORBIDDEN));
         return null;
     }
     if (!value) throw error;

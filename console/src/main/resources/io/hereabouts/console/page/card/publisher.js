@@ -1,12 +1,13 @@
 // The forms on a card that publish. One sends a message to the clients in an area. The other tests a message from an
 // entity or a position, and can also explain whether the running subscription would receive it ("Why not?").
 
-import { post, session } from '../common/api.js';
+import { session } from '../common/api.js';
 import { h, valuesOf } from '../common/dom.js';
-import { liveClient } from '../live/live.js';
+import { running } from '../live/live.js';
 import { standingMessages } from './standing.js';
 import { state } from '../common/state.js';
 import { answerIn, exampleTopic, whyNot } from '../operations/why.js';
+import { Writer } from '../common/writes.js';
 
 /** @import { Publication, RequestBody } from '#api' */
 /** @import { EventOf } from '#elements' */
@@ -40,12 +41,28 @@ export function movePublisher(card, at) {
 }
 
 /** @param {Publication} publication */
-const explain = (publication) => whyNot(liveClient, publication);
+const explain = (publication) => whyNot(running.client, publication);
 
-/** @param {RequestBody<'publish'>} publication */
-async function publish(publication) {
-    await post('publish', { qos: 1, retain: false, ...publication });
-    return h('p', h('span.badge.good', 'Published'));
+/**
+ * Returns a function that publishes the messages of one form. A call while an equal message is on its way shares that
+ * message's outcome.
+ */
+function publishing() {
+    const writer = new Writer();
+    /** @type {Map<string, Promise<unknown>>} */
+    const underWay = new Map();
+    /** @param {RequestBody<'publish'>} publication */
+    return async (publication) => {
+        const key = JSON.stringify(publication);
+        const send = () => writer.send('POST', 'publish', { qos: 1, retain: false, ...publication });
+        if (!underWay.has(key))
+            underWay.set(
+                key,
+                send().finally(() => underWay.delete(key)),
+            );
+        await underWay.get(key);
+        return h('p', h('span.badge.good', 'Published'));
+    };
 }
 
 /**
@@ -66,6 +83,7 @@ export function sender(id) {
     const standing = standingMessages(id);
     const outcome = h('div.list', { role: 'status' });
     const show = answerIn(outcome);
+    const publish = publishing();
     /** @param {EventOf<HTMLFormElement, 'submit'>} event */
     const onsubmit = (event) => {
         event.preventDefault();
@@ -118,6 +136,7 @@ export function publisher(id, at) {
     if (!subscribes && !session.canPublish) return null;
     const outcome = h('div.list', { role: 'status' });
     const show = answerIn(outcome);
+    const publish = publishing();
     /** @param {EventOf<HTMLFormElement, 'submit'>} event */
     const onsubmit = (event) => {
         event.preventDefault();

@@ -51,7 +51,7 @@ export function standingMessages(place) {
             element,
             messages.length > 0 && h('h3', 'Standing messages'),
             messages.map((message) =>
-                h('div.row', described(message), h('button', { onclick: () => clear(message) }, 'Clear')),
+                h('div.row', described(message), h('button.once', { onclick: () => clear(message) }, 'Clear')),
             ),
         );
     }

@@ -1,6 +1,6 @@
 // The client for the console's HTTP API; see api/openapi.json.
 
-import { timeShown } from './signals.js';
+import { loginEnded, timeShown } from './signals.js';
 import { shownTime, synchronize } from './time.js';
 import { parseForeign, required } from './values.js';
 
@@ -12,13 +12,16 @@ import { parseForeign, required } from './values.js';
  */
 export const session = /** @type {Session} */ ({});
 
+/** From the end of a login until the user has logged in again, the page sends only the requests for the session. */
+export const login = { hasEnded: false };
+
 /** An error response of the API. */
 export class ApiError extends Error {
     /**
      * @param {number} status the HTTP status
      * @param {Problem} problem
      */
-    constructor(status, { error, code, path, field, problems = [] }) {
+    constructor(status, { error, code, path, field, position, problems = [] }) {
         super(error);
         this.status = status;
         this.code = code;
@@ -26,6 +29,8 @@ export class ApiError extends Error {
         this.path = path;
         /** The parameter or field whose value is invalid. */
         this.field = field;
+        /** For an invalid geometry, the `[lon, lat]` at which it is invalid. */
+        this.position = position;
         /** For invalid rules, the reasons with their lines. */
         this.problems = problems;
     }
@@ -39,13 +44,20 @@ export class ApiError extends Error {
 export const statusOf = (error) => (error instanceof ApiError ? error.status : undefined);
 
 /**
- * Shows the login form if the login has ended, or if the console was restarted with a security file. The status 401
+ * Finds out whether the login has ended, or the console was restarted with a security file. The status 401
  * does not prove that, because the console also passes on the refusals of the edges.
  */
-async function reloadIfLoggedOut() {
+async function checkLogin() {
     if (session.secured && !session.authenticated) return;
     const { secured, authenticated } = await get('session');
-    if (secured && !authenticated) location.reload();
+    login.hasEnded = secured && !authenticated;
+    requireLogin();
+}
+
+function requireLogin() {
+    if (!login.hasEnded) return;
+    loginEnded.emit();
+    throw new ApiError(401, { error: 'Your login had ended. Try again.', code: 'unauthenticated' });
 }
 
 /**
@@ -59,6 +71,7 @@ async function reloadIfLoggedOut() {
  * @param {Record<string, string>} [headers]
  */
 export async function request(method, path, body, signal, headers) {
+    if (path !== 'session') requireLogin();
     const json =
         body === undefined || body instanceof Blob
             ? { body, headers }
@@ -68,7 +81,7 @@ export async function request(method, path, body, signal, headers) {
     });
     if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
-    if (response.status === 401 && path !== 'session') await reloadIfLoggedOut();
+    if (response.status === 401 && path !== 'session') await checkLogin();
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
     throw new ApiError(response.status, problem);
 }
@@ -127,10 +140,9 @@ export async function get(path, query, signal) {
  * @param {P} path
  * @param {RequestBody<P>} body
  * @param {AbortSignal} [signal]
- * @param {{discard: boolean} | null} [query]
  */
-export async function post(path, body, signal, query) {
-    const response = await request('POST', query ? `${path}?${queryString(query)}` : path, body, signal);
+export async function post(path, body, signal) {
+    const response = await request('POST', path, body, signal);
     return /** @type {Answer<'post', P>} */ (await documentOf(response));
 }
 

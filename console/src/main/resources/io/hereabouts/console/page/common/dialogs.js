@@ -1,6 +1,7 @@
 // Modal dialogs: questions, and forms that ask before they discard the user's input.
 
 import { button, closer, findAll, h, help } from './dom.js';
+import { guardUnsaved } from './unsaved.js';
 
 /** @import { Child } from '#elements' */
 
@@ -78,8 +79,6 @@ export function sheet(title, content, isUnsaved = () => false, guide) {
         event.preventDefault();
         cancel();
     };
-    /** @param {Event} event */
-    const warn = (event) => isUnsaved() && event.preventDefault();
     /** @type {HTMLDialogElement} */
     const dialog = h(
         'dialog.card.sheet',
@@ -89,7 +88,6 @@ export function sheet(title, content, isUnsaved = () => false, guide) {
         content,
     );
     dialog.oncancel = intercept;
-    addEventListener('beforeunload', warn);
-    show(dialog).then(() => removeEventListener('beforeunload', warn));
+    show(dialog).then(guardUnsaved(isUnsaved));
     return { close, cancel, setSaving };
 }

@@ -62,3 +62,6 @@ export const rulesLoaded = new Signal();
  * @type {Signal<string>}
  */
 export const rulesSaved = new Signal();
+
+/** A request has failed because the user's login has ended. */
+export const loginEnded = new Signal();

@@ -94,6 +94,19 @@ function save() {
 }
 
 /**
+ * Loads the page afresh with another fragment, which is all that remains of the state.
+ *
+ * @param {string} fragment begins with `#`, or is empty
+ */
+export function restart(fragment) {
+    // `saving` keeps a value from now on, so that a late change, such as a move of the map, is not saved.
+    clearTimeout(saving);
+    saving = 0;
+    history.replaceState(null, '', location.pathname + location.search + fragment);
+    location.reload();
+}
+
+/**
  * Calls the listener now, and again whenever one of these keys of the state changes.
  *
  * @param {(keyof State)[]} keys

@@ -1,6 +1,6 @@
 // The tables of a card: the visits of a vehicle or to a site, and the entities that had a fix at a site.
 
-import { get, queryString, request } from '../common/api.js';
+import { get, queryString, request, session } from '../common/api.js';
 import { h } from '../common/dom.js';
 import { downloadButton } from './download.js';
 import { rangeQuery } from './range.js';
@@ -63,7 +63,8 @@ const csvButton = (id, list, query, range) =>
 /** @param {Visits} answer */
 function noticeOf({ visits, recording }) {
     if (isBehind(recording)) return h('p.warning', 'Visits may be missing, because the recorder is behind.');
-    return !visits.length && h('p.hint', 'No visits: no rule for arrivals has recorded one in this period.');
+    const none = session.limited ? 'No visits by the entities that you may see' : 'No visits';
+    return !visits.length && h('p.hint', `${none}: no rule for arrivals has recorded one in this period.`);
 }
 
 /**

@@ -2,126 +2,36 @@
 // sample of the messages.
 
 import { ApiError, latest, liveLines, poll } from '../common/api.js';
-import { $, figures, fill, h, pairs } from '../common/dom.js';
+import { $, figures, fill, h } from '../common/dom.js';
 import { eventBadge, eventsOf, exitedIn, withoutLateEvents } from '../common/events.js';
 import { fit } from '../map/map.js';
+import { MessageList, nameOf } from './messages.js';
 import { record } from '../common/readings.js';
 import { state, subscription, update, userProperties, watch } from '../common/state.js';
 import { repaint } from '../map/markers.js';
 import { place, things } from '../map/things.js';
 import { clock } from '../common/time.js';
-import { count } from '../common/values.js';
 
-/** @import { Batch, LiveLine, LiveThing, Message } from '#api' */
+/** @import { Batch, LiveLine, LiveThing } from '#api' */
 /** @import { LiveEvent } from '../common/events.js' */
 
-const MAX_MESSAGES = 1000;
-const MAX_ROWS = 50;
 const MAX_EVENTS = 30;
 const RETRY_MILLIS = 3000;
 
 /**
- * The MQTT client id that the console uses for the running subscription, or null if no subscription is running.
- *
- * @type {string | null}
+ * @typedef {object} Running
+ * @property {string | null} client the MQTT client id that the console uses, or null if no subscription is running
+ * @property {(LiveEvent & {name?: string | null})[]} events the recent events, the newest first
+ * @property {{at: number, received: number}[]} samples the recent counts of messages, from which the rate is computed
  */
-export let liveClient = null;
 
-/**
- * The list row of each message that has been shown. A row is reused, so that it stays expanded.
- *
- * @type {WeakMap<Message, HTMLElement>}
- */
-const rows = new WeakMap();
+/** @type {Running} */
+export const running = { client: null, events: [], samples: [] };
 
-/**
- * The recent messages, the newest first.
- *
- * @type {Message[]}
- */
-let messages = [];
-
-/**
- * The messages at the moment when the user paused the list, or null if the list is not paused.
- *
- * @type {Message[] | null}
- */
-let paused = null;
-/** @type {(LiveEvent & {name?: string | null})[]} */
-let events = [];
-/** @type {{at: number, received: number}[]} */
-let samples = [];
-
-/** @param {string | null} entity */
-const nameOf = (entity) => things.live.get(entity ?? '')?.name;
-
-/** @param {Message} message */
-function row(message) {
-    const { time, topic, entity, payload } = message;
-    const details = h(
-        'details.message',
-        h(
-            'summary',
-            h(
-                'div.row',
-                h('b', topic),
-                h('span.hint', { title: entity ?? '' }, nameOf(entity) ?? entity),
-                h('time.hint', clock(time)),
-            ),
-            h('div.chips', message.retain && h('span.badge', 'retained'), message.events.map(eventBadge)),
-            h('code', payload || '(no payload)'),
-        ),
-    );
-    details.addEventListener(
-        'toggle',
-        () =>
-            details.append(
-                pairs([
-                    ...message.userProperties,
-                    ...Object.entries({
-                        Received: clock(message.at),
-                        QoS: message.qos,
-                        Retain: message.retain,
-                        Payload: count(message.bytes, 'byte') + (message.binary ? ', shown in Base64' : ''),
-                        'Content Type': message.contentType,
-                        'Response Topic': message.responseTopic,
-                        'Correlation Data': message.correlationData,
-                        'Message Expiry Interval': message.expiryInterval,
-                    }),
-                ]),
-            ),
-        { once: true },
-    );
-    rows.set(message, details);
-    return details;
-}
-
-function renderMessages() {
-    const wanted = $('message-filter').value.toLowerCase();
-    /** @param {Message} message */
-    const matches = ({ topic, entity, payload, userProperties }) =>
-        !wanted || `${topic} ${nameOf(entity) ?? ''} ${payload} ${userProperties}`.toLowerCase().includes(wanted);
-    const shown = (paused ?? messages).filter(matches).slice(0, MAX_ROWS);
-    fill(
-        $('messages'),
-        shown.map((message) => rows.get(message) ?? row(message)),
-    );
-    const waiting = liveClient
-        ? 'Nothing has arrived yet. Click the map to publish, or to ask why not.'
-        : 'Subscribe to see messages.';
-    const hidden =
-        paused?.length === 0 ? 'Messages have arrived; press Resume.' : 'No recent message matches the filter.';
-    fill($('no-messages'), shown.length === 0 && (messages.length ? hidden : waiting));
-}
-
-/** @param {boolean} on */
-function pause(on) {
-    paused = on ? (paused ?? messages) : null;
-    Object.assign($('pause'), { ariaPressed: String(on), textContent: on ? 'Resume' : 'Pause' });
-    if (!on) renderMessages();
-}
+const messages = new MessageList(() => running.client != null);
 
 function renderEvents() {
+    const { events } = running;
     $('live-events').hidden = !subscription().detect && events.length === 0;
     fill(
         $('events'),
@@ -142,7 +52,8 @@ function renderEvents() {
 /** @param {Batch} batch */
 function renderFigures({ received, omitted }) {
     const now = performance.now();
-    samples = [...samples.filter(({ at }) => now - at < 4000), { at: now, received }];
+    const samples = [...running.samples.filter(({ at }) => now - at < 4000), { at: now, received }];
+    running.samples = samples;
     const rate = (1000 * (received - samples[0].received)) / Math.max(1000, now - samples[0].at);
     fill(
         $('live-figures'),
@@ -172,38 +83,35 @@ function move({ id, position, fixTime, name, shape, payloads }) {
 function take(batch) {
     batch.things.map(withoutLateEvents).forEach(move);
     if (!state.map && things.live.size) fit(ol.extent.boundingExtent([...things.live.values()].map(({ to }) => to)));
-    messages = [...batch.messages.toReversed(), ...messages].slice(0, MAX_MESSAGES);
+    messages.add(batch.messages);
     const news = eventsOf(batch.messages).map((event) => ({ ...event, name: nameOf(event.entity) }));
-    events = [...news.toReversed(), ...events].slice(0, MAX_EVENTS);
+    running.events = [...news.toReversed(), ...running.events].slice(0, MAX_EVENTS);
     if (news.length) renderEvents();
     // An exit removes the marker, because no further fixes arrive and the marker would stay at an outdated position.
     exitedIn(news).forEach((id) => things.live.delete(id));
-    // A paused list is rendered only if it is empty, so that it stops claiming that nothing has arrived.
-    if (batch.messages.length && !paused?.length) renderMessages();
     repaint();
     renderFigures(batch);
 }
 
 /** @param {{reason: string | null}} line */
 function renderStatus({ reason }) {
-    fill($('live-status'), h('span.badge.good', { title: `Client ${liveClient}` }, 'Subscribed'), ' ', reason);
+    fill($('live-status'), h('span.badge.good', { title: `Client ${running.client}` }, 'Subscribed'), ' ', reason);
 }
 
 /** @param {Extract<LiveLine, {type: 'subscribed'}>} line */
 function subscribed({ client, reason }) {
-    liveClient = client;
-    [messages, events, samples] = [[], [], []];
+    Object.assign(running, { client, events: [], samples: [] });
     things.live.clear();
     fill($('live-error'));
     renderStatus({ reason });
-    pause(false);
+    messages.clear();
     renderEvents();
 }
 
 const connect = latest(
     100,
     async (signal) => {
-        liveClient = null;
+        running.client = null;
         fill($('live-figures'));
         fill($('live-status'), state.live !== '' && 'Subscribing…');
         if (!state.live) return;
@@ -224,37 +132,27 @@ const connect = latest(
     },
     (error) => {
         const isRefused = error instanceof ApiError && error.status < 500;
-        liveClient = null;
+        running.client = null;
         fill($('live-figures'));
         fill($('live-error'), error.message);
         fill($('live-status'), !isRefused && 'Trying again…');
         if (isRefused) update({ live: '' });
-        else setTimeout(() => liveClient || connect(), RETRY_MILLIS);
+        else setTimeout(() => running.client || connect(), RETRY_MILLIS);
     },
 );
 
-const entered = () => ({ topic: $('topic').value, qos: $('qos').value });
-const isRunning = () => state.live !== '' && entered().topic === state.topic && entered().qos === state.qos;
-const renderButton = () =>
-    Object.assign(
-        $('subscribe'),
-        isRunning()
-            ? { className: '', textContent: 'Unsubscribe' }
-            : { className: 'primary', textContent: 'Subscribe' },
-    );
-
-$('subscription').oninput = () => (state.live ? renderButton() : update(entered()));
+// An edit ends the subscription, because each keystroke would otherwise send a SUBSCRIBE with half of a filter.
+$('subscription').oninput = () => update({ topic: $('topic').value, qos: $('qos').value, live: '' });
 $('subscription').onsubmit = (event) => {
     event.preventDefault();
     fill($('live-error'));
-    update({ ...entered(), live: isRunning() ? '' : '1' });
+    update({ live: state.live ? '' : '1' });
 };
-$('pause').onclick = () => pause(!paused);
-$('message-filter').oninput = renderMessages;
+$('pause').onclick = () => messages.pause();
+$('message-filter').oninput = () => messages.render();
 // The list pauses when a message gets the focus, so that the message does not scroll away while the user reads it.
-$('messages').addEventListener('focusin', () => pause(true));
+$('messages').addEventListener('focusin', () => messages.pause(true));
 
-// An edit ends the subscription, because each keystroke would otherwise send a SUBSCRIBE with half of a filter.
 watch(['json'], () => {
     things.live.clear();
     update({ live: '' });
@@ -262,10 +160,11 @@ watch(['json'], () => {
 });
 watch(['live', 'topic', 'qos', 'json', 'location'], () => {
     [$('topic').value, $('qos').value] = [state.topic, state.qos];
-    renderButton();
+    $('subscribe').className = state.live ? '' : 'primary';
+    $('subscribe').textContent = state.live ? 'Unsubscribe' : 'Subscribe';
     connect();
 });
 // The map's labels show ages, so they are repainted every second even when no subscription is running.
-poll(1000, () => state.view === 'subscribe' && !liveClient && repaint());
-renderMessages();
+poll(1000, () => state.view === 'subscribe' && !running.client && repaint());
+messages.render();
 $('live').hidden = false;

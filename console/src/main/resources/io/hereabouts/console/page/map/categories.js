@@ -31,6 +31,12 @@ const children = new Map();
 /** @param {string} parent */
 export const childrenOf = (parent) => children.get(parent) ?? [];
 
+/** Returns whether the categories have been read, which needs the permission `read-world`. */
+export const areKnown = () => children.has('');
+
+/** The hint for a typed category while the categories are not known. */
+export const UNCHECKED = 'not checked against the world';
+
 /**
  * Replaces the categories with the counts from `api/world`.
  *
@@ -43,6 +49,7 @@ export function setCategories(counts) {
             categories.set(name, (categories.get(name) ?? 0) + category.count);
     }
     children.clear();
+    children.set('', []);
     for (const name of [...categories.keys()].sort()) {
         if (!children.has(parentOf(name))) children.set(parentOf(name), []);
         childrenOf(parentOf(name)).push(name);
@@ -102,6 +109,8 @@ export const fold = (text) =>
  * @param {string} text
  */
 export function suggestCategories(text) {
+    if (!areKnown())
+        return { options: text ? [{ value: text, hint: UNCHECKED }] : [], note: !text && 'Type a category.' };
     const typed = fold(text);
     /** @param {string} name */
     const rank = (name) =>

@@ -82,7 +82,7 @@ function actions({ topic, rule, failure, refusal, samples: [{ message: sample }]
     return [
         isAcceptable && button('button.primary', 'Accept', () => save(topic, rule, accepted)),
         button(refusal ? 'button.primary' : 'button', 'Edit', () => editRule(FORMS.device, { keys: rule, sample })),
-        button('button', 'Ignore', ignore),
+        button('button.once', 'Ignore', ignore),
         h('span.hint', { role: 'status' }, isSaving && 'Saving…'),
     ];
 }

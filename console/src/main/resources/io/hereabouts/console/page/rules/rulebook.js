@@ -1,11 +1,12 @@
 // The page's copy of the stored rules, and the requests that read and change them.
 
-import { ApiError, get, post, read, request, settled, statusOf } from '../common/api.js';
+import { ApiError, get, post, read, settled, statusOf } from '../common/api.js';
 import { bodyOf, PRESETS } from './bodies.js';
 import { confirmed } from '../common/dialogs.js';
 import { areStored, conflictIn, patchOf, rulesOf } from './ruleset.js';
 import { rulesLoaded, rulesSaved } from '../common/signals.js';
 import { parseForeign } from '../common/values.js';
+import { Writer } from '../common/writes.js';
 
 /** @import { RulesStatus } from '#api' */
 /** @import { Change, Keys, Rule } from './ruleset.js' */
@@ -103,25 +104,44 @@ export async function announce(outcome) {
 const urlFiles = new Map();
 
 /**
- * Has the console store a new URL of a chat service in a file, because such a URL is a secret. Returns the change with
- * that file in place of the URL.
+ * Returns the new URL of a chat service in a change, or null. Such a URL is a secret, which the rules must not contain.
  *
  * @param {Change} change
- * @returns {Promise<Change>}
  */
-async function withoutSecret(change) {
-    const { url, ...keys } = change.keys ?? {};
-    const isChat = change.key === 'webhooks' && (bodyOf(keys)?.format ?? '') in PRESETS;
-    if (!isChat || typeof url !== 'string' || url === change.before?.url) return change;
-    if (!urlFiles.has(url)) urlFiles.set(url, (await post('rules/url-files', { url })).file);
-    return { ...change, keys: { ...keys, 'url-file': urlFiles.get(url) } };
+function secretIn({ key, keys, before }) {
+    const isChat = key === 'webhooks' && (bodyOf(keys ?? {})?.format ?? '') in PRESETS;
+    return isChat && typeof keys?.url === 'string' && keys.url !== before?.url ? keys.url : null;
+}
+
+/**
+ * Has the console store the secret of a change in a file.
+ *
+ * @param {Change} change
+ */
+async function storeSecret(change) {
+    const url = secretIn(change);
+    if (url != null && !urlFiles.has(url)) urlFiles.set(url, (await post('rules/url-files', { url })).file);
+}
+
+/**
+ * Returns the change with a file in place of its secret, once that secret is stored.
+ *
+ * @param {Change} change
+ * @returns {Change}
+ */
+function withoutSecret(change) {
+    const secret = secretIn(change);
+    if (secret == null || !urlFiles.has(secret)) return change;
+    const others = Object.entries(change.keys ?? {}).filter(([name]) => name !== 'url');
+    return { ...change, keys: { ...Object.fromEntries(others), 'url-file': urlFiles.get(secret) } };
 }
 
 /**
  * Sends a change of the rules. If it would discard data, the user is asked, and the change is sent again with the
  * confirmation. The promise is rejected if the user declines.
  *
- * @param {(query: string) => Promise<Response>} send
+ * @template T
+ * @param {(query: string) => Promise<T>} send
  */
 export async function confirmingLosses(send) {
     try {
@@ -145,10 +165,14 @@ export async function confirmingLosses(send) {
 export async function saveRules(wanted, outcome) {
     const { version, rules } = await readRules();
     const conflict = conflictIn(rules, wanted);
+    // An earlier attempt may have stored the changes, although its answer was lost.
+    if (conflict && areStored(rules, wanted.map(withoutSecret))) return announce(outcome);
     if (conflict) throw new Conflict(conflict);
-    const changes = await Promise.all(wanted.map(withoutSecret));
+    await Promise.all(wanted.map(storeSecret));
+    const changes = wanted.map(withoutSecret);
+    const writer = new Writer();
     try {
-        await confirmingLosses((query) => request('PATCH', `rules${query}`, patchOf(changes), null, ifMatch(version)));
+        await confirmingLosses((query) => writer.send('PATCH', `rules${query}`, patchOf(changes), ifMatch(version)));
     } catch (error) {
         // A request can fail after its version was stored. The user would then add the same rule under another name.
         const { value: now } = await settled((statusOf(error) ?? 500) >= 500 ? readRules() : undefined);

@@ -11,6 +11,7 @@ import { causesEvents, findRule, freeName, isSame, orphansOf, textAt, webhooksOf
 import { sentence } from './sentences.js';
 import { trial } from './trial.js';
 import { messageOf } from '../common/values.js';
+import { rivalIn, Unconfirmed } from '../common/writes.js';
 
 /** @import { SampleMessage } from '#api' */
 /** @import { Child } from '#elements' */
@@ -63,6 +64,12 @@ export function editRule(
         );
     let before = stored?.keys;
     let isSaving = false;
+    /**
+     * The changes of a save whose answer was lost. If they are stored, `changes` would give the webhook another name.
+     *
+     * @type {Change[] | null}
+     */
+    let unconfirmed = null;
 
     function rule() {
         const keys = key === 'alarms' ? withGuards(main.keys()) : main.keys();
@@ -77,7 +84,10 @@ export function editRule(
             book.rules.filter((each) => each.key === 'webhooks'),
             own.name,
         );
-        return [own, { key: 'webhooks', name, keys: { events: `${own.name}/#`, ...sending.keys() } }];
+        const all = [own, { key: 'webhooks', name, keys: { events: `${own.name}/#`, ...sending.keys() } }];
+        return unconfirmed && isSame(own, unconfirmed[0]) && isSame(all[1].keys, unconfirmed[1]?.keys)
+            ? unconfirmed
+            : all;
     }
 
     function changed() {
@@ -95,13 +105,14 @@ export function editRule(
         if (change.key !== key) return SAVE_AGAIN;
         if (!stored) return `${message} Choose another ${naming ? 'name' : 'topic pattern'}.`;
         const theirs = findRule(book.rules, stored);
+        const rival = rivalIn({ hasLostAnswer: unconfirmed != null });
         const overwrite = () => {
             before = theirs?.keys;
             save();
         };
         return [
             theirs
-                ? ['Somebody has changed this rule meanwhile. It now says: ', sentence(theirs)]
+                ? [`${rival} has changed this rule meanwhile. It now says: `, sentence(theirs)]
                 : 'Somebody has deleted this rule meanwhile.',
             ' Cancel, or ',
             button('button.link', 'save your version', overwrite),
@@ -157,6 +168,7 @@ export function editRule(
             await saveRules(all, `Saved ${all[0].name}${all.length > 1 ? ' and its webhook' : ''}.`);
             dialog.close();
         } catch (error) {
+            if (error instanceof Unconfirmed) unconfirmed = all;
             setSaving(false);
             control.focus();
             fill(failure, explain(error, all));

@@ -1,7 +1,7 @@
 // The controls for the fields of a rule's form.
 
 import { session } from '../common/api.js';
-import { categories, suggestCategories } from '../map/categories.js';
+import { areKnown, categories, suggestCategories, UNCHECKED } from '../map/categories.js';
 import { fill, findAll, h, remover } from '../common/dom.js';
 import { picker, suggestEntities } from '../common/picker.js';
 import { book } from './rulebook.js';
@@ -25,7 +25,7 @@ let controls = 0;
  * @param {AbortSignal} signal
  */
 async function suggestStages(text, signal) {
-    const known = suggestCategories(text).options.slice(0, MAX_CATEGORIES);
+    const known = areKnown() ? suggestCategories(text).options.slice(0, MAX_CATEGORIES) : [];
     const found =
         text && session.permissions.readWorld
             ? await suggestEntities(text, signal, (entity) => JSON.stringify(stageOf(entity)))
@@ -42,9 +42,12 @@ async function suggestStages(text, signal) {
     const options = [
         ...known.map(({ value, hint }) => all(value, `${hint} in this category`)),
         ...(found.options ?? []),
-        ...(text && !categories.has(text) ? [all(text, 'a category that has no entities yet')] : []),
+        ...(text && !categories.has(text)
+            ? [all(text, areKnown() ? 'a category that has no entities yet' : UNCHECKED)]
+            : []),
     ];
-    return { options, note: !options.length && 'Draw or import sites under World, or type a category.' };
+    const advice = session.permissions.readWorld ? 'Draw or import sites under World, or type' : 'Type';
+    return { options, note: !options.length && `${advice} a category.` };
 }
 
 /**

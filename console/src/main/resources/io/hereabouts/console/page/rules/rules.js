@@ -3,9 +3,10 @@
 import { documentOf, get, poll, request, session, settled } from '../common/api.js';
 import './devices.js';
 import { sheet } from '../common/dialogs.js';
-import { $, button, closer, fill, h, help, patch } from '../common/dom.js';
+import { $, button, h, help, patch } from '../common/dom.js';
 import { eventRow } from '../common/events.js';
 import { inspect } from '../card/inspector.js';
+import { Outcome } from '../common/outcome.js';
 import { book, deliveryOf, isEditable, loadRules, problemsOf, testedBy } from './rulebook.js';
 import { deleteRule, editRule } from './ruledialog.js';
 import { formOf, FORMS } from './ruleforms.js';
@@ -22,7 +23,6 @@ import { count, messageOf, number } from '../common/values.js';
 
 const PAGE = 20;
 const MAX_EVENTS = 3;
-const OUTCOME_MILLIS = 10_000;
 
 /** The heading for each key of the document, in the order of the page. */
 const HEADINGS = new Map(
@@ -75,23 +75,16 @@ const limits = new Map();
  */
 const tests = new Map();
 
-/** @type {number | undefined} */
-let dismissal;
+const notice = new Outcome($('rules-outcome'));
 
 /**
- * Tells the user how an action has ended. A failure stays until the user dismisses it.
- *
  * @param {string} text
  * @param {'good' | 'bad'} tone
  */
 function tell(text, tone) {
-    fill($('rules-outcome'), h(`div.card.row.${tone}`, h('span', text), closer('Dismiss', dismiss)));
-    clearTimeout(dismissal);
-    if (tone === 'good') dismissal = setTimeout(dismiss, OUTCOME_MILLIS);
+    notice.tell(text, tone);
     if (document.activeElement === document.body) $('rules-title').focus({ preventScroll: true });
 }
-
-const dismiss = () => fill($('rules-outcome'));
 
 /** @param {Promise<unknown>} action */
 const reporting = (action) => action.catch((error) => tell(messageOf(error), 'bad'));
@@ -163,7 +156,7 @@ function actions(rule) {
      * @param {string} label
      * @param {() => unknown} onclick
      */
-    const action = (label, onclick) => h('button.link', { ariaLabel: `${label}: ${rule.name}`, onclick }, label);
+    const action = (label, onclick) => h('button.link.once', { ariaLabel: `${label}: ${rule.name}`, onclick }, label);
     return h(
         'div.chips.links',
         isEditable() &&
@@ -318,7 +311,7 @@ $('rules-new').onclick = () => {
 };
 watch(['view'], refresh);
 watch(['view'], refreshEvents);
-watch(['view'], dismiss);
+watch(['view'], () => notice.dismiss());
 rulesSaved.listen((outcome) => {
     if (state.view !== 'rules') return;
     tests.clear();

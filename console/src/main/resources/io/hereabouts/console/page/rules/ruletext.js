@@ -1,11 +1,12 @@
 // The dialog that edits the whole document of rules as text, and restores earlier versions.
 
-import { ApiError, documentOf, get, request, statusOf } from '../common/api.js';
+import { ApiError, get, read, statusOf } from '../common/api.js';
 import { mayDiscard, sheet } from '../common/dialogs.js';
 import { button, fill, h } from '../common/dom.js';
 import { announce, confirmingLosses, ifMatch, isEditable, versionOf } from './rulebook.js';
 import { clock } from '../common/time.js';
 import { messageOf } from '../common/values.js';
+import { rivalIn, Writer } from '../common/writes.js';
 
 /** @import { RulesApplied } from '#api' */
 /** @import { Child } from '#elements' */
@@ -18,7 +19,7 @@ silence:
 
 /** @param {string} [version] by default, the newest */
 async function readText(version) {
-    const response = await request('GET', version ? `rules?version=${version}` : 'rules');
+    const response = await read('GET', version ? `rules?version=${version}` : 'rules');
     return { version: versionOf(response), text: await response.text() };
 }
 
@@ -80,6 +81,7 @@ export async function editText(name) {
     /** The version in the text area, and its text before the user's changes. */
     let loaded = newest;
     let isBusy = false;
+    const writer = new Writer();
     const isUnsaved = () => area.value !== loaded.text;
 
     function clear() {
@@ -88,7 +90,7 @@ export async function editText(name) {
         fill(outcome);
     }
 
-    /** @param {{version: number, text: string}} read */
+    /** @param {{version: number, text: string}} stored */
     function show({ version, text }) {
         area.value = text;
         // A text area normalizes line breaks.
@@ -104,13 +106,23 @@ export async function editText(name) {
 
     /** @param {string} query */
     const put = (query) =>
-        request('PUT', `rules${query}`, new Blob([area.value], { type: 'application/yaml' }), null, ifMatch(base));
+        writer.send('PUT', `rules${query}`, new Blob([area.value], { type: 'application/yaml' }), ifMatch(base));
+
+    /** Stores the text, and returns its version. An earlier attempt may have stored it, although it has failed. */
+    async function store() {
+        try {
+            return versionOf((await confirmingLosses(put)).response);
+        } catch (error) {
+            const stored = statusOf(error) === 412 ? await readText() : null;
+            if (stored?.text === area.value) return stored.version;
+            throw error;
+        }
+    }
 
     async function save() {
         setSaving(true);
         try {
-            if (loaded.version !== base || isUnsaved())
-                await announce(`Saved version ${versionOf(await confirmingLosses(put))}.`);
+            if (loaded.version !== base || isUnsaved()) await announce(`Saved version ${await store()}.`);
             close();
         } finally {
             setSaving(false);
@@ -118,7 +130,7 @@ export async function editText(name) {
     }
 
     async function check() {
-        const answer = /** @type {RulesApplied} */ (await documentOf(await put('?dryRun=true&discard=true')));
+        const answer = /** @type {RulesApplied} */ ((await put('?dryRun=true&discard=true')).answer);
         const remarks = [
             ...answer.discarded,
             ...answer.problems.map(({ key, name, text }) => `${key}.${name} ${text}`),
@@ -143,7 +155,8 @@ export async function editText(name) {
             send('Saving…', save);
         };
         return [
-            `Somebody has saved version ${theirs.version} meanwhile, so your text is not saved. Copy your changes and `,
+            `${rivalIn(writer)} has saved version ${theirs.version} meanwhile, so your text is not saved. `,
+            'Copy your changes and ',
             button('button.link', `load version ${theirs.version}`, load),
             ', or ',
             button('button.link', 'replace it by your text', overwrite),

@@ -1,16 +1,19 @@
 // The form in the World view that creates, edits and deletes an entity.
 
-import { documentOf, entityPath, request, session, statusOf } from '../common/api.js';
+import { ApiError, documentOf, entityPath, read, session, statusOf } from '../common/api.js';
 import { attributesOf, splitProperties, suggestedId } from './attributes.js';
-import { categories, suggestCategories } from '../map/categories.js';
+import { areKnown, categories, suggestCategories } from '../map/categories.js';
 import { confirmed, mayDiscard } from '../common/dialogs.js';
 import { $, button, fill, focused, h, help, remover } from '../common/dom.js';
+import { isPaste } from '../builder/jsontext.js';
 import { fit, map } from '../map/map.js';
 import { picker } from '../common/picker.js';
 import { shape } from './shape.js';
 import { editStarted, worldWritten } from '../common/signals.js';
 import { update } from '../common/state.js';
+import { guardUnsaved } from '../common/unsaved.js';
 import { count, messageOf, required } from '../common/values.js';
+import { rivalIn, Writer } from '../common/writes.js';
 
 /** @import { Entity } from '#api' */
 /** @import { Child } from '#elements' */
@@ -32,10 +35,12 @@ const form = $('entity');
  * @property {string} nameKey the property that the Name field edits
  * @property {PropertyRow[]} properties
  * @property {string[]} categories
+ * @property {Writer} writer
  * @property {Entity} [stored] the entity as it was read; absent for a new entity
  * @property {string} [etag] the ETag of `stored`
  * @property {boolean} [isEdited]
  * @property {boolean} [hasOwnId] whether the user has typed an id
+ * @property {boolean} [isTyping] true while the text of the geometry is applied, which must not rewrite that text
  * @property {string | null} [textError] why the text of the geometry is invalid
  */
 
@@ -44,7 +49,13 @@ const form = $('entity');
  * @param {string} [etag]
  * @returns {Input}
  */
-const inputOf = (stored, etag) => ({ stored, etag, ...splitProperties(stored), categories: stored?.categories ?? [] });
+const inputOf = (stored, etag) => ({
+    stored,
+    etag,
+    ...splitProperties(stored),
+    categories: stored?.categories ?? [],
+    writer: new Writer(),
+});
 
 /** While the form is closed, this input is empty. */
 let draft = inputOf();
@@ -105,7 +116,7 @@ function renderCategories() {
 function categoryField() {
     /** @param {string} text */
     const suggest = (text) => {
-        const isNew = text && !categories.has(text);
+        const isNew = text && areKnown() && !categories.has(text);
         return { options: [...(isNew ? [{ value: text, hint: 'new' }] : []), ...suggestCategories(text).options] };
     };
     /** @param {string} name */
@@ -168,22 +179,38 @@ function renderGeometry() {
     draft.textError = null;
     required(field('radius').parentElement).hidden = shape.radius() == null;
     field('radius').value = String(shape.radius() ?? '');
-    field('geometry').value = isLong ? '' : shape.text();
+    if (!draft.isTyping) field('geometry').value = isLong ? '' : shape.text();
     field('geometry').placeholder = isLong
         ? `${count(shape.vertices(), 'vertex', 'vertices')} are too many to show. What you paste replaces them.`
         : 'POLYGON ((13.40 52.50, 13.41 52.50, 13.41 52.51, 13.40 52.50))';
     report();
 }
 
-function readGeometryText() {
+/**
+ * Applies the text with each input. A `change` event comes only when the user presses Save, and the form's new layout
+ * would then move that button away from under the click.
+ *
+ * @param {Event} event
+ */
+function readGeometryText(event) {
     const text = field('geometry').value;
-    if (!text.trim()) return renderGeometry();
+    draft.textError = null;
+    if (!text.trim()) return;
+    draft.isTyping = true;
     try {
         shape.setText(text);
-        fit(required(shape.extent()));
+        if (event instanceof InputEvent && isPaste(event)) fit(required(shape.extent()));
+        else revealShape();
     } catch (error) {
         report((draft.textError = messageOf(error)));
+    } finally {
+        draft.isTyping = false;
     }
+}
+
+function revealShape() {
+    const extent = shape.extent();
+    if (extent && !ol.extent.intersects(map.getView().calculateExtent(), extent)) fit(extent);
 }
 
 function render() {
@@ -217,7 +244,7 @@ function render() {
                 name: 'geometry',
                 ariaLabel: 'Geometry as WKT or GeoJSON',
                 rows: 6,
-                onchange: readGeometryText,
+                oninput: readGeometryText,
             }),
         ),
         h(
@@ -251,14 +278,10 @@ async function open({ type, stored, etag }) {
     });
     render();
     map.updateSize();
-    const extent = shape.extent();
-    if (extent && !ol.extent.intersects(map.getView().calculateExtent(), extent)) fit(extent);
+    revealShape();
     form.scrollIntoView({ block: 'nearest' });
     $('map').focus({ preventScroll: true });
 }
-
-/** @param {Response} response */
-const entityIn = async (response) => /** @type {Entity} */ (await documentOf(response));
 
 /**
  * Opens the form for an existing entity in the World view. The promise is rejected if the entity cannot be read.
@@ -266,8 +289,9 @@ const entityIn = async (response) => /** @type {Entity} */ (await documentOf(res
  * @param {string} id
  */
 async function editEntity(id) {
-    const response = await request('GET', entityPath(id));
-    await open({ stored: await entityIn(response), etag: required(response.headers.get('ETag')) });
+    const response = await read('GET', entityPath(id));
+    const stored = /** @type {Entity} */ (await documentOf(response));
+    await open({ stored, etag: required(response.headers.get('ETag')) });
 }
 
 /**
@@ -289,7 +313,7 @@ export function editButton(id) {
  * @param {boolean} overwrite
  */
 function write(overwrite) {
-    const { stored, etag, textError } = draft;
+    const { stored, etag, textError, writer } = draft;
     shape.finish();
     if (textError) throw new Error(textError);
     if (!stored && !shape.vertices()) throw new Error('Draw the shape on the map, or enter its geometry as text.');
@@ -297,9 +321,9 @@ function write(overwrite) {
     const body = { ...attributes, ...(shape.isChanged() && { geometry: shape.geometry() }) };
     const id = stored?.id ?? field('id').value.trim();
     if (/^\.{0,2}$/.test(id)) throw new Error('Give the entity an id, such as depot/north.');
-    if (stored && !overwrite) return request('PATCH', entityPath(id), body, null, { 'If-Match': required(etag) });
+    if (stored && !overwrite) return writer.send('PATCH', entityPath(id), body, { 'If-Match': required(etag) });
     const whole = { type: 'Feature', geometry: stored?.geometry, ...body };
-    return request('PUT', entityPath(id), whole, null, overwrite ? {} : { 'If-None-Match': '*' });
+    return writer.send('PUT', entityPath(id), whole, overwrite ? {} : { 'If-None-Match': '*' });
 }
 
 /** @param {unknown} error */
@@ -307,16 +331,17 @@ function explain(error) {
     /** @param {string} label */
     const overwrite = (label) => button('button.link', label, () => save(true));
     const [message, status] = [messageOf(error), statusOf(error)];
-    const invalid = /^geometry: (.*) at (\S+) (\S+)$/.exec(message);
-    if (invalid) {
-        shape.mark([Number(invalid[2]), Number(invalid[3])]);
-        const reason = /self-intersection/i.test(invalid[1]) ? 'The outline crosses itself' : invalid[1];
-        report(`${reason} at the red ring on the map. Move or remove a vertex, and save again.`);
-    } else if (status === 412 && !draft.stored) {
-        report(`The id ${field('id').value} is taken. Choose another, or `, overwrite('replace that entity'));
+    const { stored, writer } = draft;
+    if (error instanceof ApiError && error.position) {
+        shape.mark(error.position);
+        const advice = 'Move or remove a vertex, and save again.';
+        report(`The outline is invalid at the red ring on the map. ${advice} (${message})`);
+    } else if (status === 412 && !stored) {
+        const cause = writer.hasLostAnswer ? ', perhaps by your earlier attempt' : '';
+        report(`The id ${field('id').value} is taken${cause}. Choose another, or `, overwrite('replace that entity'));
     } else if (status === 412 || status === 404) {
-        const done = status === 404 ? 'deleted' : 'changed';
-        report(`Somebody has ${done} this entity since you opened it. Cancel, or `, overwrite('save your version'));
+        const done = `${rivalIn(writer)} has ${status === 404 ? 'deleted' : 'changed'} this entity`;
+        report(`${done} since you opened it. Cancel, or `, overwrite('save your version'));
     } else report(message);
 }
 
@@ -347,7 +372,7 @@ async function submit(progress, task, failed) {
 function save(overwrite) {
     if (draft.stored && !isUnsaved()) return close();
     const task = async () => {
-        const entity = await entityIn(await write(overwrite));
+        const entity = /** @type {Entity} */ ((await write(overwrite)).answer);
         if (!draft.stored) [lastCategory] = entity.categories;
         return entity;
     };
@@ -358,7 +383,7 @@ async function remove() {
     const { id, name } = required(draft.stored);
     const consequence = 'It leaves all neighborhoods and geofence collections at once. This cannot be undone.';
     if (!(await confirmed(`Delete ${name ? `${name} (${id})` : id}?`, consequence, 'Delete'))) return;
-    const task = () => request('DELETE', entityPath(id)).then(() => null);
+    const task = () => draft.writer.send('DELETE', entityPath(id)).then(() => null);
     submit('Deleting…', task, (error) => report(messageOf(error)));
 }
 
@@ -367,7 +392,7 @@ form.addEventListener('submit', (event) => {
     event.preventDefault();
     save(false);
 });
-addEventListener('beforeunload', (event) => isUnsaved() && event.preventDefault());
+guardUnsaved(isUnsaved);
 
 if (session.permissions.readWorld && session.permissions.writeWorld) {
     const tools = Object.entries(TYPES).map(([label, type]) =>

@@ -4,11 +4,14 @@
 import { get, post, request } from '../common/api.js';
 import { confirmed } from '../common/dialogs.js';
 import { $, fill, focused, h, help } from '../common/dom.js';
+import { consequences, findingsOf } from './importfindings.js';
+import { hasAllLayers, optionControls } from './importoptions.js';
 import { fitDegrees, geoJson, overlay } from '../map/map.js';
 import { editStarted, worldImported, worldWritten } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { zipOfShapefile } from './shapefile.js';
-import { count, messageOf, number, required } from '../common/values.js';
+import { count, messageOf, required } from '../common/values.js';
+import { Unconfirmed, Writer } from '../common/writes.js';
 
 /** @import { ImportOptions, ImportOutcome, ImportPreview, UploadProgress } from '#api' */
 /** @import { Feature } from 'ol' */
@@ -17,21 +20,6 @@ import { count, messageOf, number, required } from '../common/values.js';
 const PART_BYTES = 1_000_000;
 const TYPING_MILLIS = 300;
 const STEPS = { receiving: 'Uploading', reading: 'Reading', writing: 'Writing to the world' };
-const SEPARATORS = { ',': 'Comma', ';': 'Semicolon', tab: 'Tab', '|': 'Vertical bar' };
-const ENCODINGS = {
-    'UTF-8': 'UTF-8',
-    'UTF-16': 'UTF-16',
-    'windows-1252': 'Latin-1 (Windows)',
-    'windows-1250': 'Central European (Windows)',
-    'ISO-8859-2': 'Central European (ISO)',
-    'windows-1251': 'Cyrillic (Windows)',
-    'windows-1253': 'Greek (Windows)',
-    'windows-1254': 'Turkish (Windows)',
-    'windows-1257': 'Baltic (Windows)',
-    IBM850: 'Western European (DOS)',
-    'x-MacRoman': 'Western European (Mac)',
-};
-const DECIMAL_MARKS = { '': 'As the file shows', point: '1,234.5', comma: '1.234,5' };
 const FORMATS = {
     csv: 'CSV',
     xlsx: 'Excel',
@@ -43,8 +31,6 @@ const FORMATS = {
     'osm-xml': 'OpenStreetMap',
     gdal: 'Read by GDAL',
 };
-/** The formats whose rows have their geometry and their id in columns. */
-const TABLES = ['csv', 'xlsx', 'json'];
 
 const showOnMap = overlay(20);
 const heading = h('div.row');
@@ -72,6 +58,7 @@ const dropHint = h(
 /**
  * @typedef {object} Job
  * @property {File} file
+ * @property {Writer} writer sends the request for the final import
  * @property {ImportOptions} given the options that the user has set
  * @property {`uploads/${string}` | null} [path] the API path of the upload
  * @property {ImportPreview} [preview] the last preview
@@ -137,9 +124,6 @@ function withProgress(job, answer, signal) {
     return answer.finally(() => clearInterval(timer));
 }
 
-/** @param {ImportPreview} preview */
-const hasAllLayers = ({ layers, options }) => layers.length > 1 && !options.layer;
-
 /**
  * @param {Job} job
  * @param {AbortSignal} signal
@@ -181,7 +165,7 @@ function open(files) {
     const shapefile = zipOfShapefile(files);
     const file = shapefile ?? files[0];
     /** @type {Job} */
-    const job = { file, given: {} };
+    const job = { file, given: {}, writer: new Writer() };
     current = job;
     update({ view: 'world' });
     render();
@@ -228,6 +212,24 @@ function lossOf({ ofOtherCategory }) {
     return `${lost} of another category will be replaced. To keep both, change the id prefix.`;
 }
 
+/**
+ * Imports the upload. A large file takes longer than a request may wait, so the request is repeated after a timeout.
+ *
+ * @param {Job} job
+ * @param {ImportOptions} options
+ * @param {boolean} discard
+ * @returns {Promise<ImportOutcome>}
+ */
+async function write(job, options, discard) {
+    try {
+        const { answer } = await job.writer.send('POST', `${required(job.path)}/import?discard=${discard}`, options);
+        return /** @type {ImportOutcome} */ (answer);
+    } catch (error) {
+        if (error instanceof Unconfirmed && error.isTimeout) return write(job, options, discard);
+        throw error;
+    }
+}
+
 async function importNow() {
     const job = required(current);
     const { options, outcome } = required(job.preview);
@@ -240,7 +242,7 @@ async function importNow() {
     panel.focus();
     run(job, async (signal) => {
         try {
-            const answer = post(`${required(job.path)}/import`, chosen, signal, { discard: loss !== null });
+            const answer = write(job, chosen, loss !== null);
             job.outcome = await withProgress(job, answer, signal);
         } finally {
             job.isImporting = false;
@@ -260,332 +262,6 @@ function close() {
     render();
     if (hadFocus) $('import-choose').focus();
 }
-
-/**
- * Returns a labeled drop-down list. `choices` is an array of `[value, text]` pairs.
- *
- * @param {string} label
- * @param {string} value
- * @param {string[][]} choices
- * @param {(value: string) => unknown} onchange
- */
-function select(label, value, choices, onchange) {
-    const all = choices.some(([each]) => each === value) ? choices : [[value, value || 'None'], ...choices];
-    return h(
-        'label',
-        label,
-        h(
-            'select',
-            { ariaLabel: label, onchange: ({ currentTarget }) => onchange(currentTarget.value) },
-            all.map(([each, text]) => h('option', { value: each, selected: each === value }, text)),
-        ),
-    );
-}
-
-/**
- * @param {string} label
- * @param {string | undefined} value
- * @param {(value: string) => unknown} onchange
- */
-const textInput = (label, value, onchange) =>
-    h(
-        'label',
-        label,
-        h('input', {
-            ariaLabel: label,
-            value: value ?? '',
-            spellcheck: false,
-            autocapitalize: 'off',
-            // Each keystroke aborts the running preview, so an outdated preview never replaces the form while the user
-            // types.
-            oninput: ({ currentTarget }) => onchange(currentTarget.value.trim()),
-        }),
-    );
-
-/**
- * @param {string} label
- * @param {'repair' | 'keep-ids'} key
- */
-const checkbox = (label, key) =>
-    h(
-        'label.check',
-        h('input', {
-            type: 'checkbox',
-            checked: Boolean(required(current).given[key]),
-            onchange: ({ currentTarget }) => correct({ [key]: currentTarget.checked }),
-        }),
-        label,
-    );
-
-/** @param {...keyof ImportOptions} keys */
-const unset = (...keys) => Object.fromEntries(keys.map((key) => [key, undefined]));
-
-/**
- * Returns a drop-down choice for each column. The values get the prefix "=", so that a column name cannot collide with
- * the other choices of the same list.
- *
- * @param {string[]} columns
- */
-const columnChoices = (columns) => columns.map((column) => [`=${column}`, `From ${column}`]);
-
-/** @param {ImportPreview} preview */
-const layerControl = ({ format, layers, options }) =>
-    select(
-        format === 'xlsx' ? 'Sheet' : 'Layer',
-        options.layer ?? '',
-        [...(required(current).isOneMap ? [['', 'All layers']] : []), ...layers.map((layer) => [layer, layer])],
-        (layer) => {
-            // The corrections name columns of the previous layer.
-            required(current).given = {};
-            correct({ layer: layer || undefined });
-        },
-    );
-
-/** @param {ImportPreview} preview */
-function tableControls(preview) {
-    const { format, options, columns } = preview;
-    const plain = columns.map((column) => [column, column]);
-    const noGeometry = unset('lon', 'lat', 'lat-lon', 'lon-lat', 'wkt', 'moving');
-    const { lon = '', lat = '', wkt, moving } = options;
-    const pair = options['lat-lon'] ?? options['lon-lat'];
-    const order = options['lon-lat'] ? 'lon-lat' : 'lat-lon';
-    // A different separator or encoding yields different columns, so the options that name columns are reset.
-    /** @param {ImportOptions} changes */
-    const reread = (changes) => correct({ ...noGeometry, ...unset('id', 'name', 'category-property'), ...changes });
-    /** @param {ImportOptions} changes */
-    const setPoint = (changes) => {
-        const point = { lon: options.lon, lat: options.lat, ...changes };
-        if (point.lon && point.lat) return correct({ ...noGeometry, ...point });
-        // A preview needs both the longitude and the latitude column, so the form waits until both are chosen.
-        Object.assign(options, noGeometry, point);
-        preview.problem = 'Choose the columns of longitude and latitude.';
-        render();
-    };
-    /** @param {string} value */
-    const setGeometry = (value) => {
-        if (value === 'point') return setPoint({});
-        if (value === 'pair') return correct({ ...noGeometry, 'lat-lon': columns[0] });
-        return correct({ ...noGeometry, ...(value === 'moving' ? { moving: true } : { wkt: value.slice(1) }) });
-    };
-    return [
-        format === 'csv' &&
-            h(
-                'div.row',
-                select('Separator', options.separator ?? '', Object.entries(SEPARATORS), (separator) =>
-                    reread({ separator }),
-                ),
-                select('Encoding', options.encoding ?? '', Object.entries(ENCODINGS), (encoding) =>
-                    reread({ encoding }),
-                ),
-            ),
-        format !== 'json' &&
-            (preview.problem || options['decimal-comma'] || options['decimal-point']) &&
-            select(
-                'Numbers',
-                options['decimal-comma'] ? 'comma' : options['decimal-point'] ? 'point' : '',
-                Object.entries(DECIMAL_MARKS),
-                (mark) => correct({ 'decimal-comma': mark === 'comma', 'decimal-point': mark === 'point' }),
-            ),
-        select(
-            'Geometry',
-            moving ? 'moving' : wkt ? `=${wkt}` : pair ? 'pair' : 'point',
-            [
-                ['point', 'Longitude and latitude'],
-                ['pair', 'Both coordinates in one column'],
-                ['moving', 'None, because the entities move'],
-                ...columns.map((column) => [`=${column}`, `WKT or GeoJSON from ${column}`]),
-            ],
-            setGeometry,
-        ),
-        pair &&
-            h(
-                'div.row',
-                select('Coordinates', pair, plain, (column) => correct({ ...noGeometry, [order]: column })),
-                select(
-                    'Order',
-                    order,
-                    [
-                        ['lat-lon', 'Latitude first'],
-                        ['lon-lat', 'Longitude first'],
-                    ],
-                    (other) => correct({ ...noGeometry, [other]: pair }),
-                ),
-            ),
-        !moving &&
-            !wkt &&
-            !pair &&
-            h(
-                'div.row',
-                select('Longitude', lon, plain, (value) =>
-                    setPoint({ lon: value, ...(value === lat && { lat: lon }) }),
-                ),
-                select('Latitude', lat, plain, (value) => setPoint({ lat: value, ...(value === lon && { lon: lat }) })),
-            ),
-        !moving &&
-            (preview.problem || 'crs' in required(current).given) &&
-            textInput('Reference system, such as EPSG:25832', options.crs, (crs) => correct({ crs: crs || undefined })),
-    ];
-}
-
-/** @param {ImportPreview} preview */
-function entityControls({ format, options, columns, nameColumn, problem, outcome }) {
-    /** @param {string} value */
-    const setId = (value) =>
-        correct({
-            id: value.startsWith('=') ? value.slice(1) : undefined,
-            'number-ids': value === 'number',
-            'keep-ids': value === 'number',
-            'id-prefix': required(current).given['id-prefix'] || (value === 'own' ? undefined : options['id-prefix']),
-        });
-    const noCategory = unset('category', 'category-property', 'category-under', 'osm');
-    /** @param {string} value */
-    const setCategories = (value) =>
-        correct({
-            ...noCategory,
-            ...(value === 'osm' && { osm: true }),
-            ...(value === 'one' && { category: options['category-under'] || 'site' }),
-            ...(value.startsWith('=') && { 'category-property': value.slice(1), 'category-under': options.category }),
-        });
-    const property = options['category-property'];
-    return [
-        h(
-            'div.row',
-            select(
-                'Id',
-                options['number-ids'] ? 'number' : options.id ? `=${options.id}` : 'own',
-                [
-                    ...(TABLES.includes(format) ? [] : [['own', 'Id of the feature']]),
-                    ...columnChoices(columns),
-                    ['number', 'Generate ids'],
-                ],
-                setId,
-            ),
-            textInput('Id prefix', options['id-prefix'], (prefix) => correct({ 'id-prefix': prefix })),
-        ),
-        ((problem && outcome.entities > 0) || required(current).given['keep-ids']) &&
-            checkbox('Keep the ids of stored places', 'keep-ids'),
-        columns.length > 0 &&
-            format !== 'gtfs' &&
-            select('Name', nameColumn ? `=${nameColumn}` : '', columnChoices(columns), (value) =>
-                correct({ name: value.slice(1) || undefined }),
-            ),
-        h(
-            'div.row',
-            select(
-                'Categories',
-                options.osm ? 'osm' : property ? `=${property}` : 'one',
-                [['one', 'The same for all'], ...columnChoices(columns), ['osm', 'By OpenStreetMap tags']],
-                setCategories,
-            ),
-            property
-                ? textInput('Parent category', options['category-under'], (under) =>
-                      correct({ 'category-property': property, 'category-under': under }),
-                  )
-                : !options.osm &&
-                      textInput('Category', options.category, (category) =>
-                          correct({ ...noCategory, category: category || undefined }),
-                      ),
-        ),
-    ];
-}
-
-/** @param {ImportOutcome} outcome */
-function replacedEntities({ changed, replacements }) {
-    if (!changed || !replacements) return null;
-    return [
-        h('h3', 'Entities to replace'),
-        h(
-            'ul.rejections',
-            { ariaLabel: 'Entities to replace', tabIndex: 0 },
-            replacements.map(({ id, name, categories, newCategories }) => {
-                const [from, to] = [categories.join(', '), newCategories.join(', ')];
-                return h('li', h('b', id, name && `, ${name}`), from === to ? from : `${from} becomes ${to}`);
-            }),
-            changed > replacements.length && h('li', `${number(changed - replacements.length)} more are not listed.`),
-        ),
-    ];
-}
-
-/** @param {ImportOutcome} outcome */
-function rejections({ rejected, rejections }) {
-    return (
-        rejected > 0 && [
-            h('h3', 'Rejected rows'),
-            h(
-                'ul.rejections',
-                { ariaLabel: 'Rejected rows', tabIndex: 0 },
-                rejections.map(({ position, id, reason }) => h('li', h('b', position, id && `, ${id}`), reason)),
-                rejected > rejections.length && h('li', `${number(rejected - rejections.length)} more are not listed.`),
-            ),
-        ]
-    );
-}
-
-/**
- * @param {ImportPreview} preview
- * @param {ImportOutcome | undefined} imported
- */
-function renderFindings(preview, imported) {
-    const outcome = imported ?? preview.outcome;
-    const { entities, added, changed, unchanged, rejected, duplicates, repaired, skipped, categories } = outcome;
-    const [example] = preview.features;
-    /**
-     * @param {string} name
-     * @param {number} value
-     * @param {'warn' | 'bad'} [tone]
-     */
-    const figure = (name, value, tone) =>
-        h(`div.card${value > 0 && tone ? `.${tone}` : ''}`, h('dt', name), h('dd', number(value)));
-    fill(
-        findings,
-        h(
-            'dl.figures',
-            added == null ? figure('New or replaced', entities) : figure('New', added),
-            changed != null && figure('Changed', changed, 'warn'),
-            unchanged != null && figure('Unchanged', unchanged),
-            figure('Rejected', rejected, 'bad'),
-        ),
-        duplicates > 0 &&
-            h('p.warning', `${count(duplicates, 'row repeats', 'rows repeat')} an id. The last such row is used.`),
-        example &&
-            h(
-                'p.hint',
-                'The first entity is ',
-                h('code', example.id),
-                example.name ? `, “${example.name}”. ` : '. ',
-                repaired > 0 && `${count(repaired, 'geometry is', 'geometries are')} repaired. `,
-                skipped > 0 &&
-                    `${count(skipped, 'feature is', 'features are')} left out for lack of a category, ` +
-                        'or as units, notes or totals. ',
-                !imported &&
-                    preview.features.length < entities &&
-                    `The map shows a sample of ${number(preview.features.length)}.`,
-            ),
-        !imported && replacedEntities(outcome),
-        rejections(outcome),
-        h(
-            'div.chips',
-            categories.slice(0, 8).map((each) => h('span.chip', `${each.name} · ${number(each.count)}`)),
-            categories.length > 8 && h('span.hint', 'and more'),
-        ),
-    );
-}
-
-/**
- * Returns a summary of the import's effects, for display next to the Import button. On a phone, the preview's figures
- * may be scrolled out of view.
- *
- * @param {Partial<ImportOutcome>} outcome
- */
-const consequences = ({ changed, ofOtherCategory, rejected = 0 }) =>
-    [
-        changed && `${count(changed, 'entity', 'entities')} will be replaced.`,
-        ofOtherCategory && `${count(ofOtherCategory, 'of them has', 'of them have')} another category.`,
-        rejected > 0 && `${count(rejected, 'row is', 'rows are')} rejected.`,
-        'Nothing changes until you press Import.',
-    ]
-        .filter(Boolean)
-        .join(' ');
 
 function renderDecision() {
     const { preview, outcome, task, error, refusal, isImporting, isStale } = required(current);
@@ -610,7 +286,7 @@ function render() {
     panel.hidden = !current || state.view !== 'world';
     showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
     if (!current) return;
-    const { file, given, preview, outcome } = current;
+    const { file, preview, outcome } = current;
     fill(
         heading,
         h('h2', file.name, help('docs/guides/console.md#importing-a-file')),
@@ -619,26 +295,12 @@ function render() {
     // The focused text input keeps its text and caret. Otherwise, clearing the input would fill it with the server's
     // guess.
     const before = focused();
-    fill(
-        form,
-        preview &&
-            !outcome && [
-                preview.layers.length > 1 && layerControl(preview),
-                TABLES.includes(preview.format) && tableControls(preview),
-                !hasAllLayers(preview) && entityControls(preview),
-                preview.note && h('p.hint', preview.note),
-                Boolean(preview.outcome.rejected || given.repair) &&
-                    !preview.options.lon &&
-                    !preview.problem &&
-                    checkbox('Repair invalid geometries', 'repair'),
-            ],
-    );
+    fill(form, preview && !outcome && optionControls(preview, { job: current, correct, render }));
     if (before instanceof HTMLInputElement && before.type === 'text' && focused().ariaLabel === before.ariaLabel) {
         const { value, selectionStart, selectionEnd } = before;
         Object.assign(focused(), { value, selectionStart, selectionEnd });
     }
-    if (preview && !preview.problem) renderFindings(preview, outcome);
-    else fill(findings);
+    fill(findings, preview && !preview.problem && findingsOf(preview, outcome));
     renderDecision();
 }
 

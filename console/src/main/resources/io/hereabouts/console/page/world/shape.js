@@ -2,6 +2,7 @@
 // editing.
 
 import { getEntity, latest } from '../common/api.js';
+import { circleIn, DEFAULT_RADIUS, polygonOf } from '../common/circles.js';
 import { $, fill, findAll, focused, h } from '../common/dom.js';
 import { entitiesAt, lonLat, map, mapCentre, mapResolution, use } from '../map/map.js';
 import { state, watch } from '../common/state.js';
@@ -30,7 +31,6 @@ const { altKeyOnly, click } = ol.events.condition;
  */
 const MAX_VERTICES = 20_000;
 const MAX_HANDLES = 400;
-const CIRCLE_VERTICES = 64;
 const MIN_VERTICES = new Map(Object.entries({ LineString: 2, Polygon: 3 }));
 const DRAW_HINTS = {
     Point: 'Click where the point is.',
@@ -149,19 +149,13 @@ function project(geometry) {
 }
 
 /**
- * Returns the circle that a GeoJSON polygon represents, or null if it is not a circle. GeoJSON has no circles, so this
- * page stores a circle as a regular polygon.
+ * Converts GeoJSON into the geometry that the user edits, which is a circle if the GeoJSON represents one.
  *
  * @param {GeoJson} geometry
  */
-function recogniseCircle(geometry) {
-    if (geometry.type !== 'Polygon') return null;
-    const [ring, ...holes] = geometry.coordinates;
-    if (holes.length || ring.length !== CIRCLE_VERTICES + 1) return null;
-    const centre = [0, 1].map((axis) => (ring[0][axis] + ring[CIRCLE_VERTICES / 2][axis]) / 2);
-    const metres = ol.sphere.getDistance(centre, ring[0]);
-    const isRound = ring.every((vertex) => Math.abs(ol.sphere.getDistance(centre, vertex) - metres) < 0.2);
-    return isRound ? circleOf(ol.proj.fromLonLat(centre), metres) : null;
+function editable(geometry) {
+    const circle = circleIn(geometry);
+    return circle ? circleOf(ol.proj.fromLonLat(circle.centre), circle.metres) : project(geometry);
 }
 
 /** @param {FeatureLike} styled */
@@ -274,8 +268,7 @@ function drawing(type) {
     draw.on('drawend', (event) => {
         sketch = null;
         const geometry = /** @type {SimpleGeometry} */ (event.feature.getGeometry());
-        // A double click creates a circle with radius 0, which is replaced by a radius of 50 m.
-        finished(isCircle(geometry) && !radiusOf(geometry) ? circleOf(geometry.getCenter(), 50) : geometry);
+        finished(isCircle(geometry) && !radiusOf(geometry) ? circleOf(geometry.getCenter(), DEFAULT_RADIUS) : geometry);
     });
     return draw;
 }
@@ -402,7 +395,7 @@ export const shape = {
     open({ id, geometry, type, ...listeners }) {
         shape.close();
         if (id) requested.add(id);
-        const first = geometry ? (recogniseCircle(geometry) ?? project(geometry)) : null;
+        const first = geometry ? editable(geometry) : null;
         editing = { ...editOf(first), type, ...listeners };
         isOpen = true;
         start();
@@ -435,10 +428,7 @@ export const shape = {
     geometry() {
         const geometry = current();
         if (!geometry) return null;
-        if (isCircle(geometry)) {
-            const polygon = ol.geom.Polygon.circular(lonLat(geometry.getCenter()), radiusOf(geometry), CIRCLE_VERTICES);
-            return plain.writeGeometryObject(polygon, { decimals: 7, rightHanded: true });
-        }
+        if (isCircle(geometry)) return polygonOf({ centre: lonLat(geometry.getCenter()), metres: radiusOf(geometry) });
         /** @param {number[]} position */
         const unproject = (position) => exact.get(position.join()) ?? lonLat(position);
         return { type: geometry.getType(), coordinates: mapPositions(required(geometry.getCoordinates()), unproject) };
@@ -463,7 +453,7 @@ export const shape = {
         }
         if (geometry.type === 'GeometryCollection' || !geometry.coordinates.flat(3).length)
             throw new Error('The geometry has to be a point, a line or a polygon, or several of one kind.');
-        replace(recogniseCircle(geometry) ?? project(geometry));
+        replace(editable(geometry));
     },
 
     /** Returns the radius in meters, or null if the geometry is not a circle. */

@@ -134,7 +134,10 @@ public final class StrictObject {
             case ScannerException yaml
             when yaml.getContextMark() != null -> yaml.getContextMark().getLine() + 1;
             // At the end of the text, a bracket is missing after the last valid token.
-            case MarkedYAMLException yaml when yaml.getProblemMark() != null && yaml.getProblemMark().getIndex() < text.codePointCount(0, text.length()) -> yaml.getProblemMark().getLine() + 1;
+            case MarkedYAMLException yaml
+            when yaml.getProblemMark() != null
+                    && yaml.getProblemMark().getIndex() < text.codePointCount(0, text.length()) ->
+                yaml.getProblemMark().getLine() + 1;
             case null, default ->
                 error.getLocation() == null ? null : error.getLocation().getLineNr();
         };

@@ -1,0 +1,126 @@
+// Logs the user in and out, and in again if the login ends while an editor has unsaved input.
+
+import { get, login, post, request, session, settled } from './common/api.js';
+import { mayDiscard, sheet } from './common/dialogs.js';
+import { $, button, fill, findAll, h, valuesOf } from './common/dom.js';
+import { loginEnded } from './common/signals.js';
+import { restart } from './common/state.js';
+import { abandonUnsaved, hasUnsaved } from './common/unsaved.js';
+
+/** @import { Session } from '#api' */
+
+const LOGOUT_MILLIS = 10_000;
+
+/** The fragment with which the page was loaded. In a frame, the page around it has chosen that fragment. */
+const firstFragment = location.hash;
+
+/** `isLeaving` is true during a logout or a reload, and `isAsking` while the dialog for a new login is open. */
+const page = { isLeaving: false, isAsking: false };
+
+/**
+ * Shows the login form.
+ *
+ * @param {(entered: Session) => unknown} done is called after a successful login
+ */
+function showForm(done) {
+    $('login').hidden = false;
+    $('login').onsubmit = (event) => {
+        event.preventDefault();
+        const { user, password } = valuesOf($('login'));
+        post('session', { user, password })
+            .then(done)
+            .catch((error) => fill($('login-error'), error.message));
+    };
+}
+
+/** Loads the page with the new login. In a frame, the browser may have refused the cookie. */
+async function enter() {
+    if (window === top || (await get('session')).authenticated) return location.reload();
+    fill(
+        $('login-error'),
+        'Your password is right, but your browser keeps no login in this frame. ',
+        h('a', { href: location.href, target: '_blank' }, 'Open the map in a new tab.'),
+    );
+}
+
+/** Replaces the views by the login form. */
+export function logIn() {
+    findAll(document, 'nav, main').forEach((part) => (part.hidden = true));
+    showForm(enter);
+    // A frame must not take the focus from the page around it.
+    if (window === top) $('login').querySelector('input')?.focus();
+}
+
+/** Loads the page without anything that the last user has chosen or typed. */
+function startOver() {
+    page.isLeaving = true;
+    abandonUnsaved();
+    restart(session.embedded ? firstFragment : '');
+}
+
+async function logOut() {
+    if (page.isLeaving || (hasUnsaved() && !(await mayDiscard()))) return;
+    page.isLeaving = true;
+    const { error } = await settled(request('DELETE', 'session', undefined, AbortSignal.timeout(LOGOUT_MILLIS)));
+    // The console may have ended the login, although its answer was lost.
+    if (!error || (await settled(get('session'))).value?.canLogOut === false) return startOver();
+    page.isLeaving = false;
+    sheet('Cannot log out', h('div.stack', h('p.error', error.message), h('p', 'You are probably still logged in.')));
+}
+
+/** Covers the page with the login form. The page goes on only for the user whose input it holds. */
+function logInAgain() {
+    const form = $('login');
+    const [user, password] = form.querySelectorAll('input');
+    const hint = session.user ? `Log in as ${session.user} again` : 'Log in';
+    const dialog = h(
+        'dialog.login',
+        {
+            ariaLabel: 'Log in again',
+            onkeydown: (event) => {
+                event.stopPropagation();
+                if (event.key === 'Escape') event.preventDefault();
+            },
+        },
+        form,
+        button('button.link', 'Discard the changes and start over', startOver),
+    );
+    document.body.append(dialog);
+    dialog.setAttribute('closedby', 'none');
+    // Browsers that lack `closedby` close a dialog with the Back gesture of a phone.
+    dialog.onclose = () => login.hasEnded && dialog.showModal();
+    fill($('login-hint'), `Your login has ended. ${hint} to go on with your unsaved changes.`);
+    user.value = session.user ?? '';
+    showForm((entered) => {
+        if (session.user && entered.user !== session.user) return startOver();
+        Object.assign(session, { ...entered, mqtt: session.mqtt });
+        showUser();
+        login.hasEnded = page.isAsking = false;
+        form.reset();
+        form.hidden = true;
+        fill($('login-error'));
+        dialog.close();
+        dialog.replaceWith(form);
+    });
+    page.isAsking = true;
+    dialog.showModal();
+    (user.value ? password : user).focus();
+}
+
+/** Shows the user's name in the header, and the button that logs in or out. */
+export function showUser() {
+    $('user').textContent = session.user ?? '';
+    Object.assign($('logout'), {
+        hidden: !session.secured || (session.authenticated && !session.canLogOut),
+        textContent: session.authenticated ? 'Log out' : 'Log in',
+        onclick: session.authenticated ? logOut : logIn,
+    });
+}
+
+loginEnded.listen(() => {
+    if (page.isLeaving || page.isAsking) return;
+    if (hasUnsaved()) return logInAgain();
+    page.isLeaving = true;
+    location.reload();
+});
+addEventListener('beforeunload', (event) => hasUnsaved() && event.preventDefault());

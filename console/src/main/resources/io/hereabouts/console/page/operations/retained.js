@@ -1,0 +1,89 @@
+// The list of retained messages in the Operations view. It is not refreshed periodically, because an edge may have to
+// scan all its retained messages for it.
+
+import { get, latest, queryString } from '../common/api.js';
+import { $, fill, h } from '../common/dom.js';
+import { PAGE, table } from './table.js';
+import { clock } from '../common/time.js';
+import { count, messageOf } from '../common/values.js';
+import { Writer } from '../common/writes.js';
+
+/** @import { RetainedMessage } from '#api' */
+/** @import { Outcome } from '../common/outcome.js' */
+
+/**
+ * Returns a function that shows a page of the list. It takes the cursors of the pages, up to the page to show.
+ *
+ * @param {Outcome} notice
+ */
+export function retainedList(notice) {
+    /** @type {(cursors: string[]) => void} */
+    const show = latest(300, load, (error) => fill($('retained'), h('p.error', { role: 'alert' }, error.message)));
+
+    /**
+     * @param {AbortSignal} signal
+     * @param {string[]} cursors
+     */
+    async function load(signal, cursors) {
+        const typed = $('retained-filter').value;
+        const filter = typed || '#';
+        const { messages, next } = await get('retained', { filter, after: cursors.at(-1), limit: PAGE }, signal);
+        if (messages.length === 0 && next === null && cursors.length > 1) return show(cursors.slice(0, -1));
+        const writer = new Writer();
+
+        /**
+         * @param {string} question
+         * @param {object} query
+         * @param {string} where the end of the sentence about the outcome
+         */
+        async function clear(question, query, where) {
+            if (!confirm(`${question} This cannot be undone.`)) return;
+            try {
+                const { answer } = await writer.send('DELETE', `retained?${queryString(query)}`);
+                const { cleared } = /** @type {{cleared: number}} */ (answer);
+                notice.tell(`Cleared ${count(cleared, 'retained message')} ${where}.`, 'good');
+                show(cursors);
+            } catch (error) {
+                notice.tell(messageOf(error), 'bad');
+            }
+        }
+
+        /** @param {RetainedMessage} message */
+        function clearButton({ topic, entity }) {
+            const where = entity ? `on ${topic} about ${entity}` : `on ${topic}`;
+            // A topic name has one retained message for each entity, and one without an entity.
+            const query = { filter: topic, ...(entity ? { entity } : { withoutEntity: true }) };
+            const onclick = () => clear(`Clear the retained message ${where}?`, query, where);
+            return h('button.link.danger', { ariaLabel: `Clear the message ${where}`, onclick }, 'Clear');
+        }
+
+        const clearAll = () => clear(`Clear all retained messages that match ${filter}?`, { filter }, `on ${filter}`);
+        fill(
+            $('retained'),
+            h(
+                'div',
+                table(messages, `No retained message matches ${filter}.`, {
+                    Topic: (message) => h('code', message.topic),
+                    Entity: (message) => message.entity,
+                    Publisher: (message) => message.publisher,
+                    Time: (message) => clock(message.at),
+                    Payload: (message) => message.preview,
+                    Bytes: 'bytes',
+                    '': clearButton,
+                }),
+            ),
+            h(
+                'div.chips',
+                cursors.length > 1 && h('button', { onclick: () => show(cursors.slice(0, -1)) }, 'Previous messages'),
+                next !== null && h('button', { onclick: () => show([...cursors, next]) }, 'Next messages'),
+                h('button', { onclick: () => show(cursors) }, 'Refresh'),
+                // The user has to type a topic filter, even #, so that no default clears everything.
+                typed !== '' &&
+                    messages.length > 0 &&
+                    h('button.danger', { onclick: clearAll }, `Clear all that match ${filter}`),
+            ),
+        );
+    }
+
+    return show;
+}
