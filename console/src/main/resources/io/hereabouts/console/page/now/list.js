@@ -50,7 +50,11 @@ function row({ id, properties }) {
 const nothingYet = () =>
     h(
         'div.empty.stack',
-        h('p', session.limited ? 'No entity that you may see' : 'No entity', ' has published yet. Vehicles and sensors appear here as soon as one does.'),
+        h(
+            'p',
+            session.limited ? 'No entity that you may see' : 'No entity',
+            ' has published yet. Vehicles and sensors appear here as soon as one does.',
+        ),
         session.canPublish &&
             h('code', `hereabouts pub -t fleet/7 --entity van/7 --location 'POINT (13.41 52.5)' -m '{"speed": 57}'`),
         session.permissions.administer &&

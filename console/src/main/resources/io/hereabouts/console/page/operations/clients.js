@@ -12,7 +12,7 @@ const failed = (error) => fill($('clients-error'), error.message);
 
 export class ClientList {
     /**
-     * The pages up to the one that is shown. A cursor leads only forward, so the button Previous needs the earlier ones.
+     * The pages up to the one that is shown. A cursor leads only forward, so Previous needs the earlier ones.
      *
      * @type {Page[]}
      */

@@ -36,7 +36,7 @@ public final class GeometryRules {
      *
      * @param sent the client's geometry, which this method modifies
      * @throws InvalidTopologyException if the geometry has an {@link #invalidity} at a known position
-     * @throws IllegalArgumentException if the geometry has another {@link #problem}, or if its {@link NodingCost} is too high
+     * @throws IllegalArgumentException if the geometry has another {@link #problem}, or too high a {@link NodingCost}
      */
     public static Geometry canonical(Geometry sent) {
         sent.apply((CoordinateFilter) c -> c.setCoordinate(new CoordinateXY(snapToZero(c.x), snapToZero(c.y))));
