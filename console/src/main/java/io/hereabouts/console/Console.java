@@ -1,6 +1,7 @@
 package io.hereabouts.console;
 
 import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.console.export.Downloads;
 import io.hereabouts.console.history.HistoryApi;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.JavalinServer;
@@ -10,6 +11,7 @@ import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.live.LiveApi;
 import io.hereabouts.console.live.ResolveApi;
 import io.hereabouts.console.ogc.OgcApi;
+import io.hereabouts.console.ogc.StateExport;
 import io.hereabouts.console.operations.OperationsApi;
 import io.hereabouts.console.operations.RoutersApi;
 import io.hereabouts.console.rules.RulesApi;
@@ -17,6 +19,7 @@ import io.hereabouts.console.state.LatestState;
 import io.hereabouts.console.state.OverviewApi;
 import io.hereabouts.console.state.PastStates;
 import io.hereabouts.console.state.StateApi;
+import io.hereabouts.console.state.StateFiles;
 import io.hereabouts.console.tiles.BackgroundApi;
 import io.hereabouts.console.tiles.TilesApi;
 import io.hereabouts.console.upload.UploadsApi;
@@ -84,10 +87,18 @@ public final class Console implements AutoCloseable, HealthCheck {
                 live.addTo(routes);
                 Gauge.builder("hereabouts.console.clients", live::connections).register(metrics);
                 PastStates past = new PastStates(history, state, world, config);
-                new StateApi(state, past, world, positions, config.descriptors()).addTo(routes);
+                Downloads downloads = new Downloads();
+                new StateApi(
+                                state,
+                                past,
+                                world,
+                                positions,
+                                config.descriptors(),
+                                new StateFiles(downloads, StateExport::new))
+                        .addTo(routes);
                 new OgcApi(indexed, state).addTo(routes);
                 new OverviewApi(state, past).addTo(routes);
-                new HistoryApi(history, state, world, config.descriptors()).addTo(routes);
+                new HistoryApi(history, state, world, config.descriptors(), downloads).addTo(routes);
 
                 started.add(new OperationsApi(config, world, positions)).addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);

@@ -25,8 +25,6 @@ class ApiConventionsTest {
             "previewUpload",
             "importUpload",
             "resolveNeighborhood",
-            "getSeries",
-            "getNeighborhoodSeries",
             "getRules",
             "putRules",
             "patchRules",

@@ -54,7 +54,12 @@ class ConsoleTest {
     private static final String READABLE = "Access-Control-Allow-Origin: https://tool.example\r\n";
     private static final List<String> QUERIES = List.of(
             "POST /api/state",
+            "POST /api/history/messages",
             "POST /api/history/series",
+            "POST /api/history/days",
+            "POST /api/history/visits",
+            "POST /api/history/entities",
+            "POST /api/events",
             "POST /api/resolve",
             "POST /api/constraint",
             "POST /api/live");

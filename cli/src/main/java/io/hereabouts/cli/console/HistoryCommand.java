@@ -1,16 +1,19 @@
 package io.hereabouts.cli.console;
 
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.cli.common.InputText;
-import io.hereabouts.console.history.Export;
+import io.hereabouts.console.export.Export;
+import io.hereabouts.console.history.GpxExport;
 import io.hereabouts.console.history.Listing;
 import io.hereabouts.runtime.settings.DurationConverter;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,15 +21,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Shows recorded tracks, visits, values and events.",
+            "Shows recorded tracks, readings, visits and events.",
             "The command asks the console over HTTP. Positions, visits and events are always recorded. Other readings"
                     + " need a rule under 'history'. See docs/guides/history.md."
         },
         subcommands = {
             HistoryCommand.Track.class,
+            HistoryCommand.Messages.class,
             HistoryCommand.Visits.class,
             HistoryCommand.Entities.class,
             HistoryCommand.Series.class,
+            HistoryCommand.Days.class,
             HistoryCommand.Events.class
         },
         footer = {"hereabouts history track van/7 --since 2h", "hereabouts history visits van/7 --day yesterday"})
@@ -34,12 +39,15 @@ public final class HistoryCommand {
 
     @Command(
             name = "track",
-            description = "Shows the positions of an entity, the oldest first.",
-            footer = "hereabouts history track van/7 --day 2024-03-04 --format gpx")
+            description = "Shows the positions of entities, the oldest first.",
+            footer = {
+                "hereabouts history track van/7 --day 2024-03-04 --format gpx",
+                "hereabouts history track --prefix van/ --day yesterday -o tracks.csv"
+            })
     static final class Track extends HistoryQuery {
 
-        @Parameters(paramLabel = "ENTITY", description = "id of the entity")
-        private String entity = "";
+        @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "id of the entity")
+        private @Nullable String entity;
 
         @Option(
                 names = "--simplify",
@@ -49,13 +57,111 @@ public final class HistoryCommand {
 
         @Override
         public Integer call() throws Exception {
-            parameter("simplify", simplify);
-            return print(Listing.TRACK, "/api/history/track/" + ConsoleClient.escaped(entity), null);
+            if (entity != null && !selects()) {
+                parameter("simplify", simplify);
+                return print(Listing.TRACK, "/api/history/track/" + ConsoleClient.escaped(entity));
+            }
+            if (!selects()) {
+                throw new InputException("give an entity id, or options that select entities, such as --prefix");
+            }
+            if (simplify != null) {
+                throw new InputException("--simplify is only for the whole track of one entity");
+            }
+            parameter("entity", entity);
+            parameter("located", true);
+            return print(Listing.MESSAGES, "/api/history/messages");
         }
 
         @Override
-        Export gpx(Writer out) throws IOException {
-            return Export.gpx(entity, out);
+        Export gpx(Writer out) throws InputException, IOException {
+            return entity == null || selects() ? super.gpx(out) : new GpxExport(entity, out);
+        }
+    }
+
+    /** The options that choose messages, and fields in them. */
+    static final class MessageOptions {
+
+        @Option(
+                names = "--field",
+                paramLabel = "NAME",
+                description =
+                        "a field of the payload, such as speed or engine.rpm; '.' for the whole payload; can be repeated")
+        private List<String> field = new ArrayList<>();
+
+        @Option(
+                names = "--fields",
+                split = ",",
+                paramLabel = "NAME",
+                description = "several fields, separated by commas")
+        private List<String> fields = new ArrayList<>();
+
+        @Option(names = "--topic", paramLabel = "FILTER", description = "only messages that match this topic filter")
+        private @Nullable String topic;
+
+        @Option(
+                names = "--filter",
+                paramLabel = "EXPRESSION",
+                description = "only messages for which this CEL expression is true, such as 'payload.speed >= 0'")
+        private @Nullable String filter;
+
+        List<String> names() {
+            return Stream.concat(field.stream(), fields.stream().map(String::strip))
+                    .toList();
+        }
+
+        void addTo(HistoryQuery query) {
+            query.fields(names());
+            query.parameter("topic", topic);
+            query.parameter("filter", filter);
+        }
+    }
+
+    @Command(
+            name = "messages",
+            description = {
+                "Shows messages as rows, with a column for each field.",
+                "The rows are ordered by entity, and then by time. Without --field, CSV has all fields."
+            },
+            footer = {
+                "hereabouts history messages sensor/102 --day 2024-03-04",
+                "hereabouts history messages --category detector --since 30d -o readings.csv"
+            })
+    static final class Messages extends HistoryQuery {
+
+        @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "only messages of this entity")
+        private @Nullable String entity;
+
+        @Mixin
+        private MessageOptions messages;
+
+        @Override
+        public Integer call() throws Exception {
+            parameter("entity", entity);
+            messages.addTo(this);
+            return print(Listing.MESSAGES, "/api/history/messages");
+        }
+    }
+
+    @Command(
+            name = "days",
+            description = {
+                "Shows a daily sheet: distance, first and last fix, visits.",
+                "Each entity has a row for each day in the local time zone. The range is extended to whole days."
+            },
+            footer = {
+                "hereabouts history days --prefix van/ --day yesterday",
+                "hereabouts history days --prefix van/ --since 30d -o fleet.csv"
+            })
+    static final class Days extends HistoryQuery {
+
+        @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "only the days of this entity")
+        private @Nullable String entity;
+
+        @Override
+        public Integer call() throws Exception {
+            parameter("entity", entity);
+            parameter("timeZone", ZoneId.systemDefault());
+            return print(Listing.DAYS, "/api/history/days");
         }
     }
 
@@ -82,7 +188,7 @@ public final class HistoryCommand {
             parameter("entity", entity);
             parameter("geofence", geofence);
             parameter("collection", collection);
-            return print(Listing.VISITS, "/api/history/visits", null);
+            return print(Listing.VISITS, "/api/history/visits");
         }
     }
 
@@ -92,31 +198,25 @@ public final class HistoryCommand {
             footer = "hereabouts history entities --within 'CIRCLE (13.4 52.5, 300)'")
     static final class Entities extends HistoryQuery {
 
-        @Option(
-                names = "--within",
-                required = true,
-                paramLabel = "FENCE",
-                description =
-                        "the area: WKT, GeoJSON, 'CIRCLE (lon lat, meters)', 'ENTITY (id)', 'AROUND (id, meters)',"
-                                + " 'ENVELOPE (west, east, north, south)', or a file that contains a geofence")
-        private String within = "";
-
         @Override
         public Integer call() throws Exception {
-            parameter("within", InputText.geofence("--within", within));
-            return print(Listing.ENTITIES, "/api/history/entities", null);
+            if (!selects()) {
+                throw new InputException("give an area with --within or --bbox");
+            }
+            return print(Listing.ENTITIES, "/api/history/entities");
         }
     }
 
     @Command(
             name = "series",
-            description = "Shows a field over time, the increase of a counter, or the distance traveled.",
+            description = "Shows fields over time, the increase of a counter, or the distance traveled.",
             footer = {
                 "hereabouts history series van/7 --field speed --step 5m",
                 "hereabouts history series sensor/102 --field speed --weight vehicles",
                 "hereabouts history series bay/3 --field occupied --kind level --step 1h",
                 "hereabouts history series meter/5 --field kwh --kind counter --step 1d",
-                "hereabouts history series van/7 --kind distance --step 1d --since 30d",
+                "hereabouts history series --prefix van/ --kind distance --by entity --step 1d",
+                "hereabouts history series --prefix sensor/ --fields vehicles,speed --by entity",
                 "hereabouts history series --neighborhood near.json --field speed --since 7d"
             })
     static final class Series extends HistoryQuery {
@@ -124,18 +224,14 @@ public final class HistoryCommand {
         @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "id of the entity")
         private @Nullable String entity;
 
-        @Option(
-                names = "--neighborhood",
-                paramLabel = "FILE",
-                description = "instead of one entity, the neighborhood of this JSON descriptor; - reads standard input")
-        private @Nullable Path neighborhood;
+        @Mixin
+        private MessageOptions messages;
 
         @Option(
-                names = "--field",
-                paramLabel = "NAME",
-                description =
-                        "a number or boolean in the payload, such as speed or engine.rpm; '.' for the whole payload")
-        private @Nullable String field;
+                names = "--by",
+                paramLabel = "entity",
+                description = "a row for each entity and step; by default, the selected entities are combined")
+        private @Nullable String by;
 
         @Option(
                 names = "--kind",
@@ -160,15 +256,6 @@ public final class HistoryCommand {
                                 + " most 300 steps")
         private @Nullable String step;
 
-        @Option(names = "--topic", paramLabel = "FILTER", description = "only messages that match this topic filter")
-        private @Nullable String topic;
-
-        @Option(
-                names = "--filter",
-                paramLabel = "EXPRESSION",
-                description = "only messages for which this CEL expression is true, such as 'payload.speed >= 0'")
-        private @Nullable String filter;
-
         @Option(
                 names = "--weight",
                 paramLabel = "NAME",
@@ -178,23 +265,21 @@ public final class HistoryCommand {
 
         @Override
         public Integer call() throws Exception {
-            if ((entity == null) == (neighborhood == null)) {
-                throw new InputException("give either an entity id or --neighborhood");
+            if (entity == null && !selects() && by == null) {
+                throw new InputException("give an entity id, options that select entities, or --by entity");
             }
-            if (field == null && !"distance".equals(kind)) {
+            if (messages.names().isEmpty() && !"distance".equals(kind)) {
                 throw new InputException("give either --field or --kind distance");
             }
             parameter("entity", entity);
-            parameter("field", field);
-            parameter("topic", topic);
-            parameter("filter", filter);
+            messages.addTo(this);
+            parameter("by", by);
             parameter("weight", weight);
             parameter("timeZone", ZoneId.systemDefault());
             parameter("step", step == null ? null : seconds("--step", step));
             parameter("kind", kind);
             parameter("maxAge", maxAge == null ? null : seconds("--max-age", maxAge));
-            String descriptor = neighborhood == null ? null : InputText.read("--neighborhood", neighborhood);
-            return print(Listing.SERIES, "/api/history/series", descriptor);
+            return print(Listing.SERIES, "/api/history/series");
         }
 
         private static long seconds(String option, String text) throws InputException {
@@ -225,7 +310,7 @@ public final class HistoryCommand {
         public Integer call() throws Exception {
             parameter("entity", entity);
             parameter("rule", rule);
-            return print(Listing.EVENTS, "/api/events", null);
+            return print(Listing.EVENTS, "/api/events");
         }
     }
 }

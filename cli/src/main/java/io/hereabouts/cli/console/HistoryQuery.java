@@ -3,28 +3,26 @@ package io.hereabouts.cli.console;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.console.history.Export;
+import io.hereabouts.console.export.CsvTable;
+import io.hereabouts.console.export.Export;
 import io.hereabouts.console.history.Listing;
 import io.hereabouts.schemas.json.JsonMappers;
-import io.hereabouts.table.CsvWriter;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** What the subcommands of {@code history} share: their common options, and reading and printing all pages. */
 abstract class HistoryQuery implements Callable<Integer> {
@@ -40,16 +38,21 @@ abstract class HistoryQuery implements Callable<Integer> {
     @Mixin
     private TimeRangeOptions times;
 
+    @Mixin
+    private SelectionOptions selection;
+
+    @Mixin
+    private OutputOption output;
+
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "table (default), json, csv, excel-csv, or gpx for a track")
+            description = "table (default), json, csv for programs, excel-csv for spreadsheets, or gpx for a track")
     private @Nullable String format;
 
-    @Spec
-    private CommandSpec spec;
-
     private final Map<String, String> parameters = new LinkedHashMap<>();
+    private final Set<String> warned = new HashSet<>();
+    private List<String> fields = List.of();
 
     /** Adds a query parameter, unless its value is null. */
     final void parameter(String name, @Nullable Object value) {
@@ -58,56 +61,74 @@ abstract class HistoryQuery implements Callable<Integer> {
         }
     }
 
-    /** Starts the output for {@code --format gpx}, which only a track overrides. */
-    Export gpx(Writer out) throws InputException, IOException {
-        throw new InputException("--format gpx is only for 'history track'");
+    /** Adds the parameter {@code field} for each name. */
+    final void fields(List<String> names) {
+        fields = names;
     }
 
-    /**
-     * Prints all pages of a list, and returns the exit code.
-     *
-     * @param descriptor the body of a POST request, or null for a GET request
-     */
-    final int print(Listing listing, String path, @Nullable String descriptor) throws Exception {
-        String chosen = Objects.requireNonNullElse(format, findings.isJson() ? "json" : "table");
+    /** Returns whether an option selects entities. */
+    final boolean selects() {
+        return selection.selects();
+    }
+
+    /** Starts the output for {@code --format gpx}, which only a track overrides. */
+    Export gpx(Writer out) throws InputException, IOException {
+        throw new InputException("--format gpx is only for 'history track' with the id of one entity");
+    }
+
+    /** Prints all pages of a list, and returns the exit code. */
+    final int print(Listing listing, String path) throws Exception {
+        String chosen = format != null ? format : findings.isJson() ? "json" : output.defaultFormat();
         if (findings.isJson() && !chosen.equals("json")) {
             throw new InputException("give either --json or --format");
         }
+        if (!List.of("table", "json", "csv", "excel-csv", "gpx").contains(chosen)) {
+            throw new InputException("--format is '" + chosen + "', expected table, json, csv, excel-csv or gpx");
+        }
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
         TimeRangeOptions.Range range = times.range(now);
+        parameters.putAll(selection.parameters());
         parameter("from", range.from());
         parameter("to", range.to());
-        parameter("limit", listing == Listing.SERIES ? null : PAGE_SIZE);
+        parameter("limit", PAGE_SIZE);
+        String descriptor = selection.descriptor();
 
-        JsonNode page = read(path, descriptor);
-        // Later pages would repeat the warnings, with other numbers.
-        page.path("warnings").forEach(warning -> findings.warn(warning.asText()));
-        PrintWriter out = spec.commandLine().getOut();
-        Export export = switch (chosen) {
-            case "table" -> new HistoryTable(listing, page, range, now.getZone(), out);
-            case "json" -> new JsonExport(listing, page, out);
-            case "csv" -> Export.csv(listing, page, CsvWriter.forProgram(out));
-            case "excel-csv" -> Export.csv(listing, page, CsvWriter.forSpreadsheet(out));
-            case "gpx" -> gpx(out);
-            default ->
-                throw new InputException("--format is '" + chosen + "', expected table, json, csv, excel-csv or gpx");
-        };
-        export.write(page.path(listing.member()).valueStream().toList());
-        while (page.hasNonNull("next") && !out.checkError()) {
-            parameter("after", page.path("next").asText());
-            page = read(path, descriptor);
-            export.write(page.path(listing.member()).valueStream().toList());
-        }
-        export.finish();
-        if (out.checkError()) {
-            throw new FailedException("cannot write to standard output, so the output is incomplete");
-        }
+        JsonNode first = read(path, descriptor);
+        output.write(
+                out -> switch (chosen) {
+                    case "table" -> new HistoryTable(listing, first, range, now.getZone(), out);
+                    case "json" -> new JsonExport(listing, first, out);
+                    case "gpx" -> gpx(out);
+                    default -> listing.csv(first, CsvTable.of(chosen, out, now.getZone()));
+                },
+                pageOf(listing, first),
+                after -> {
+                    parameter("after", after);
+                    return pageOf(listing, read(path, descriptor));
+                });
         return 0;
     }
 
+    private static Export.Page pageOf(Listing listing, JsonNode answer) {
+        return new Export.Page(
+                answer.path(listing.member()).valueStream().toList(),
+                answer.path("next").textValue());
+    }
+
     private JsonNode read(String path, @Nullable String descriptor) throws Exception {
-        String url = path + ConsoleClient.query(parameters);
-        return descriptor == null ? console.send("GET", url, "") : console.send("POST", url, descriptor);
+        String url = path
+                + ConsoleClient.query(parameters)
+                + fields.stream()
+                        .map(name -> "&field=" + ConsoleClient.escaped(name))
+                        .collect(Collectors.joining());
+        JsonNode answer = descriptor == null ? console.send("GET", url, "") : console.send("POST", url, descriptor);
+        for (JsonNode warning : answer.path("warnings")) {
+            // Later pages repeat the warnings, with other numbers.
+            if (warned.add(warning.asText().replaceAll("[\\d.]+", ""))) {
+                findings.warn(warning.asText());
+            }
+        }
+        return answer;
     }
 
     /** Prints the first page's answer with the items of all pages, without keeping these items in memory. */

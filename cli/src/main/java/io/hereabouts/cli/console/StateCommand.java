@@ -7,11 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
-import io.hereabouts.cli.common.InputText;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
 import io.hereabouts.cli.common.TextTable;
-import java.nio.file.Path;
+import io.hereabouts.console.export.CsvTable;
+import io.hereabouts.console.export.Export;
+import io.hereabouts.console.ogc.StateExport;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -48,7 +49,8 @@ import picocli.CommandLine.Parameters;
             "hereabouts state van/7",
             "hereabouts state --near 13.4,52.5 --limit 3",
             "hereabouts state --at 2024-03-04T09:10Z --max-age 300",
-            "hereabouts state --prefix van/ --filter 'payload.speed > 50'"
+            "hereabouts state --prefix van/ --filter 'payload.speed > 50'",
+            "hereabouts state --category detector -o detectors.csv"
         })
 public final class StateCommand implements Callable<Integer> {
 
@@ -77,13 +79,8 @@ public final class StateCommand implements Callable<Integer> {
                     + " the local time zone; --max-age then counts from that time")
     private @Nullable String at;
 
-    @Option(
-            names = "--within",
-            paramLabel = "FENCE",
-            description = "only entities in this geofence: WKT, GeoJSON, 'CIRCLE (lon lat, meters)', 'ENTITY (id)',"
-                    + " 'ENVELOPE (west, east, north, south)', 'AROUND (id, meters)', 'AROUND (meters)' together"
-                    + " with --near, or the name of a file that contains a geofence")
-    private @Nullable String within;
+    @Mixin
+    private SelectionOptions entities;
 
     @Option(
             names = "--inside",
@@ -92,29 +89,12 @@ public final class StateCommand implements Callable<Integer> {
                     + " tracker's events")
     private @Nullable String inside;
 
-    @Option(names = "--bbox", paramLabel = "WEST,SOUTH,EAST,NORTH", description = "only entities in this bounding box")
-    private @Nullable String bbox;
-
     @Option(
             names = "--near",
             paramLabel = "LON,LAT",
-            description = "sort the entities by their distance from this point")
+            description =
+                    "sort the entities by their distance from this point, which is also the center of --within 'AROUND (meters)'")
     private @Nullable String near;
-
-    @Option(
-            names = "--neighborhood",
-            paramLabel = "FILE",
-            description = "only entities in the neighborhood that this JSON descriptor defines; - reads standard input")
-    private @Nullable Path neighborhood;
-
-    @Option(
-            names = "--category",
-            paramLabel = "CATEGORY",
-            description = "only entities of this category or its subcategories")
-    private @Nullable String category;
-
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "only entities whose id begins with this text")
-    private @Nullable String prefix;
 
     @Option(
             names = "--max-age",
@@ -139,6 +119,15 @@ public final class StateCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "show at most this many entities; default: all, or " + DEFAULT_NEAREST + " with --near")
     private @Nullable Integer limit;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "table (default), csv for programs, or excel-csv for spreadsheets")
+    private @Nullable String format;
+
+    @Mixin
+    private OutputOption output;
 
     @Option(names = "--forget", description = "delete the state of the selected entities instead of showing it")
     private boolean forget;
@@ -167,7 +156,7 @@ public final class StateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Map<String, String> selection = selection();
-        boolean selects = !selection.isEmpty() || neighborhood != null;
+        boolean selects = !selection.isEmpty() || entities.hasNeighborhood();
         if (entity != null && (selects || limit != null || all)) {
             throw new InputException("give either an entity id, or options that select entities");
         }
@@ -183,6 +172,7 @@ public final class StateCommand implements Callable<Integer> {
         if (at != null && forget) {
             throw new InputException("give either --at or --forget; only the present state can be forgotten");
         }
+        String csv = csvFormat();
         Map<String, String> time = at == null
                 ? Map.of()
                 : Map.of(
@@ -195,32 +185,87 @@ public final class StateCommand implements Callable<Integer> {
         if (entity != null) {
             String url = "/api/state/" + ConsoleClient.escaped(entity) + ConsoleClient.query(time);
             JsonNode feature = warn(console.send("GET", url, ""));
+            if (csv != null) {
+                return export(csv, new Export.Page(List.of(feature), null), _ -> new Export.Page(List.of(), null));
+            }
             return forget
                     ? reportForgotten(forget(List.of(feature)))
                     : findings.report(feature, details(feature), true);
         }
-        if (forget && neighborhood == null && limit == null && Set.of("prefix").containsAll(selection.keySet())) {
+        if (forget
+                && !entities.hasNeighborhood()
+                && limit == null
+                && Set.of("prefix").containsAll(selection.keySet())) {
             String body = Json.of(Map.of("prefix", selection.getOrDefault("prefix", ""), "history", history));
             return reportForgotten(warn(console.send("POST", "/api/state/forget", body))
                     .path("forgotten")
                     .asInt());
         }
         selection.putAll(time);
-        return search(selection);
+        return csv == null ? search(selection) : export(csv, selection);
+    }
+
+    /** Returns {@code csv} or {@code excel-csv}, or null for the usual output. */
+    private @Nullable String csvFormat() throws InputException {
+        String chosen = format == null ? output.defaultFormat() : format;
+        if (chosen.equals("table") && !output.isGiven()) {
+            return null;
+        }
+        if (!List.of("csv", "excel-csv").contains(chosen)) {
+            throw new InputException("the format is '" + chosen + "', expected csv or excel-csv; for JSON, use --json");
+        }
+        if (forget || findings.isJson()) {
+            throw new InputException("give either --format and --output, or " + (forget ? "--forget" : "--json"));
+        }
+        return chosen;
+    }
+
+    private int export(String csv, Map<String, String> parameters) throws Exception {
+        String descriptor = entities.descriptor();
+        // The pages are read twice, so each cursor begins with the number of entities before it.
+        Export.Source pages = position -> {
+            String[] countAndAfter = position.split(" ", 2);
+            int before = Integer.parseInt(countAndAfter[0]);
+            JsonNode page = page(parameters, descriptor, countAndAfter[1], before);
+            List<JsonNode> found = page.path("features").valueStream().toList();
+            int count = before + found.size();
+            return new Export.Page(
+                    found,
+                    page.hasNonNull("next") && count < wanted()
+                            ? count + " " + page.path("next").asText()
+                            : null);
+        };
+        return export(csv, pages.read("0 "), pages);
+    }
+
+    private int export(String csv, Export.Page first, Export.Source rest) throws Exception {
+        output.write(out -> new StateExport(CsvTable.of(csv, out, ZoneId.systemDefault()), near != null), first, rest);
+        return 0;
+    }
+
+    private int wanted() {
+        return Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
+    }
+
+    /**
+     * @param after empty for the first page
+     * @param count the number of entities on the pages before
+     */
+    private JsonNode page(Map<String, String> selection, @Nullable String descriptor, String after, int count)
+            throws Exception {
+        Map<String, String> parameters = new LinkedHashMap<>(selection);
+        parameters.put("limit", String.valueOf(Math.min(PAGE_SIZE, wanted() - count)));
+        if (!after.isEmpty()) {
+            parameters.put("after", after);
+        }
+        String url = "/api/state" + ConsoleClient.query(parameters);
+        return warn(descriptor == null ? console.send("GET", url, "") : console.send("POST", url, descriptor));
     }
 
     private Map<String, String> selection() throws InputException {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        if (within != null) {
-            parameters.put("within", InputText.geofence("--within", within));
-        }
+        Map<String, String> parameters = entities.parameters();
         Optional.ofNullable(inside).ifPresent(text -> parameters.put("inside", text));
-        Optional.ofNullable(bbox).ifPresent(text -> parameters.put("bbox", text));
         Optional.ofNullable(near).ifPresent(text -> parameters.put("near", text));
-        Optional.ofNullable(category).ifPresent(text -> parameters.put("category", text));
-        // An empty prefix, as from an unset shell variable, must not count as a selection, or --forget would delete all
-        // state without --all.
-        Optional.ofNullable(prefix).filter(text -> !text.isEmpty()).ifPresent(text -> parameters.put("prefix", text));
         Optional.ofNullable(maxAge).ifPresent(text -> parameters.put("max-age", text));
         Optional.ofNullable(filter).ifPresent(text -> parameters.put("filter", text));
         if (silent) {
@@ -233,17 +278,15 @@ public final class StateCommand implements Callable<Integer> {
     }
 
     private int search(Map<String, String> parameters) throws Exception {
-        String descriptor = neighborhood == null ? "" : InputText.read("--neighborhood", neighborhood);
-        int wanted = Objects.requireNonNullElse(limit, near == null ? Integer.MAX_VALUE : DEFAULT_NEAREST);
+        String descriptor = entities.descriptor();
         // The features are stored as JSON text, which needs a tenth of the memory of parsed nodes.
         ArrayNode features = JsonNodeFactory.instance.arrayNode();
         List<Row> rows = new ArrayList<>();
         int count = 0;
+        String after = "";
         JsonNode page;
         do {
-            parameters.put("limit", String.valueOf(Math.min(PAGE_SIZE, wanted - count)));
-            String url = "/api/state" + ConsoleClient.query(parameters);
-            page = warn(console.send(neighborhood == null ? "GET" : "POST", url, descriptor));
+            page = page(parameters, descriptor, after, count);
             List<JsonNode> found = page.path("features").valueStream().toList();
             count += found.size();
             if (forget) {
@@ -253,8 +296,8 @@ public final class StateCommand implements Callable<Integer> {
             } else {
                 found.forEach(feature -> rows.add(row(feature)));
             }
-            parameters.put("after", page.path("next").asText());
-        } while (page.hasNonNull("next") && count < wanted);
+            after = page.path("next").asText();
+        } while (page.hasNonNull("next") && count < wanted());
         if (forget) {
             return reportForgotten(count);
         }

@@ -54,4 +54,17 @@ final class DisplayNames {
         known.forEach((id, name) -> name.ifPresent(text -> names.put(id, text)));
         return names;
     }
+
+    /** Returns the same pages, in whose rows {@code entityName} is the name of {@code entity}. */
+    Pages addedTo(Pages pages, Request request, HistoryAnswer answer) {
+        return (after, limit) -> {
+            Pages.Items page = pages.read(after, limit);
+            Map<String, String> names =
+                    of(page.list().stream().map(row -> row.path("entity").asText()), request, answer);
+            page.list()
+                    .forEach(row ->
+                            row.put("entityName", names.get(row.path("entity").asText())));
+            return page;
+        };
+    }
 }

@@ -45,30 +45,34 @@ final class EventEndpoints {
     private static final Set<String> ALL_MEMBERS = Sets.union(PLAIN_MEMBERS, Set.of("location", "properties"));
 
     private final LatestState state;
+    private final Selections selections;
     private final DisplayNames displayNames;
     private final Misspellings misspellings;
 
-    EventEndpoints(LatestState state, WorldModel world, DisplayNames displayNames) {
+    EventEndpoints(LatestState state, WorldModel world, Selections selections, DisplayNames displayNames) {
+        this.selections = selections;
         this.state = state;
         this.displayNames = displayNames;
         this.misspellings = new Misspellings(state, world);
     }
 
-    void visits(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+    void visits(Request request, HistoryQueries readable, HistoryParameters parameters, HistoryAnswer answer)
             throws Exception {
         VisitSelection visits = new VisitSelection(
                 parameters.range(), parameters.id("entity"), parameters.id("geofence"), parameters.text("collection"));
+        SelectedEntities selected = selections.besidesEntity(request, readable, visits.range());
+        HistoryQueries history = selected.history();
+        selected.warn(answer);
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", visits.entity()));
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
         answer.warnIfEmpty(() -> unknownRule(request, history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
         answer.send(() -> history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             HistoryPage<Visit> page = history.visits(visits, Pages.cursor(after), limit);
+            List<Visit> found = selected.among(page.items(), Visit::entity);
             Map<String, String> names = displayNames.of(
-                    page.items().stream().flatMap(visit -> Stream.of(visit.entity(), visit.geofence())),
-                    request,
-                    answer);
-            return Pages.Items.of(page.items(), page.hasMore(), visit -> json(visit, names), Visit::cursor);
+                    found.stream().flatMap(visit -> Stream.of(visit.entity(), visit.geofence())), request, answer);
+            return Pages.Items.of(page, found, visit -> json(visit, names), Visit::cursor);
         });
     }
 
@@ -105,7 +109,7 @@ final class EventEndpoints {
                 .put("replayed", visit.replayed());
     }
 
-    void events(Request request, HistoryQueries history, HistoryParameters parameters, HistoryAnswer answer)
+    void events(Request request, HistoryQueries readable, HistoryParameters parameters, HistoryAnswer answer)
             throws Exception {
         EventSelection events = new EventSelection(
                 parameters.openRange(),
@@ -113,6 +117,9 @@ final class EventEndpoints {
                 parameters.text("rule"),
                 parameters.time("since").orElse(null),
                 parameters.number("perRule", 0, MAX_PER_RULE).orElse(null));
+        SelectedEntities selected = selections.besidesEntity(request, readable, events.range());
+        HistoryQueries history = selected.history();
+        selected.warn(answer);
         Predicate<String> search = EntitySearch.matcher(EntitiesApi.searchText(request));
 
         // A request without a start asks for the latest events, so the time before the recording is no gap.
@@ -135,15 +142,15 @@ final class EventEndpoints {
                                     Stream.ofNullable(each.event().geofence()))),
                     request,
                     answer);
-            List<ListedEvent> found = read.stream()
+            List<ListedEvent> found = selected.among(read, each -> each.event().entity()).stream()
                     .filter(each -> search.test(searchedText(each.event(), names)))
                     .toList();
             List<ListedEvent> listed = found.subList(0, Math.min(limit, found.size()));
             Map<ListedEvent, ObjectNode> members = history.membersOf(
                     listed, request.caller().may(Permission.READ_WORLD) ? ALL_MEMBERS : PLAIN_MEMBERS);
             Pages.Items items = Pages.Items.of(
+                    new HistoryPage<>(listed, found.size() > limit),
                     listed,
-                    found.size() > limit,
                     each -> json(each.event(), Objects.requireNonNull(members.get(each)), names),
                     ListedEvent::cursor);
             if (items.next() != null || !page.hasMore()) {

@@ -1,6 +1,7 @@
 package io.hereabouts.console.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.console.export.Export;
 import io.hereabouts.model.text.Decimals;
 import java.io.IOException;
 import java.io.Writer;
@@ -10,11 +11,11 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /** Writes a track as GPX 1.1, with the entity id as its name. */
-final class GpxExport implements Export {
+public final class GpxExport implements Export {
 
     private final XMLStreamWriter xml;
 
-    GpxExport(String entity, Writer out) throws IOException {
+    public GpxExport(String entity, Writer out) throws IOException {
         try {
             xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(out);
             xml.writeStartDocument("UTF-8", "1.0");

@@ -1,51 +1,37 @@
 package io.hereabouts.console.history;
 
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.hereabouts.console.http.OriginPolicy;
+import io.hereabouts.console.export.CsvTable;
+import io.hereabouts.console.export.Downloads;
+import io.hereabouts.console.export.Export;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.RecordingStatus;
 import io.hereabouts.model.text.Decimals;
-import io.hereabouts.model.text.Excerpt;
-import io.hereabouts.runtime.http.ErrorCode;
-import io.hereabouts.runtime.http.HttpStatusException;
-import io.hereabouts.table.CsvWriter;
+import io.hereabouts.world.WorldUnavailableException;
 import io.javalin.http.Context;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one request for history: a page as JSON, or a file. A file is buffered, so that a failure is always an
- * error status, and never a file that looks complete. Not thread-safe.
+ * The answer to one request for history: a page as JSON, or a file. Not thread-safe.
  */
 final class HistoryAnswer {
 
     private static final int DEFAULT_LIMIT = 1_000;
     private static final int DEFAULT_EVENTS = 100;
-    private static final int MAX_FILE_MIB = 32;
-    private static final Duration FILE_TIMEOUT = Duration.ofSeconds(10);
-    private static final int MAX_HEADER_LENGTH = 500;
 
     /** A search for the reason why a result is empty. */
     interface Hint {
-        Optional<String> find() throws HistoryException;
+        Optional<String> find() throws HistoryException, WorldUnavailableException;
     }
 
     private final Request request;
@@ -57,13 +43,21 @@ final class HistoryAnswer {
     private final Set<String> warnings = new LinkedHashSet<>();
     private final List<Hint> hints = new ArrayList<>();
     private boolean needsReadings;
+    private @Nullable Begun file;
+
+    /** A file of which the first page has been read. */
+    private record Begun(RecordingStatus recording, Pages.Items first, Pages pages) {}
 
     HistoryAnswer(Request request, Listing listing, HistoryParameters parameters) {
         this.request = request;
         this.listing = listing;
         this.parameters = parameters;
         this.format = parameters.format(listing);
-        int usual = listing == Listing.EVENTS ? DEFAULT_EVENTS : DEFAULT_LIMIT;
+        int usual = switch (listing) {
+            case EVENTS -> DEFAULT_EVENTS;
+            case SERIES -> HistoryParameters.MAX_STEPS;
+            default -> DEFAULT_LIMIT;
+        };
         this.limit = parameters
                 .number("limit", 1, HistoryParameters.MAX_LIMIT)
                 .orElse(isWholeFile() ? HistoryParameters.MAX_LIMIT : usual);
@@ -72,6 +66,11 @@ final class HistoryAnswer {
     /** Returns whether the answer is a file with all pages. */
     boolean isWholeFile() {
         return !format.equals("json") && !parameters.has("limit");
+    }
+
+    /** Returns the most items that a page may have. */
+    int limit() {
+        return limit;
     }
 
     /** Returns the JSON answer, for adding the members that only one kind of list has. */
@@ -93,17 +92,9 @@ final class HistoryAnswer {
         hints.add(hint);
     }
 
-    /**
-     * Reads the result, and sends it.
-     *
-     * @throws HttpStatusException 422 if a whole file is too large or takes too long
-     */
-    void send(Coverage.Query query, Pages pages) throws HistoryException, IOException {
-        send(query.read(), query, pages);
-    }
-
-    /** @param before what the query has returned before any of the result was read */
-    void send(Coverage before, Coverage.Query query, Pages pages) throws HistoryException, IOException {
+    /** Reads the first page of the result, and sends it if it is JSON. A file is left to {@link #sendFile}. */
+    void send(Coverage.Query query, Pages pages) throws HistoryException, WorldUnavailableException, IOException {
+        Coverage before = query.read();
         Pages.Items page = pages.read(parameters.text("after"), limit);
         Coverage coverage = page.list().isEmpty() ? before : before.afterAnswer(query);
         RecordingStatus recording = RecordingStatus.of(coverage, parameters.now());
@@ -115,71 +106,42 @@ final class HistoryAnswer {
             }
         }
         if (!format.equals("json")) {
-            sendFile(recording, page, pages);
+            file = new Begun(recording, page, pages);
             return;
         }
         json.putArray(listing.member()).addAll(page.list());
-        if (listing != Listing.SERIES) {
-            json.put("next", page.next());
-        }
+        json.put("next", page.next());
         request.send("application/json", json.putPOJO("recording", recording).putPOJO("warnings", warnings));
     }
 
-    private void sendFile(RecordingStatus recording, Pages.Items first, Pages pages)
-            throws HistoryException, IOException {
+    /** Sends the file, if the answer is one. Each further page waits for its turn, so a slow client delays no query. */
+    void sendFile(Downloads downloads, HistoryApi.Turns turns) throws Exception {
+        if (file == null) {
+            return;
+        }
+        Begun begun = file;
         Context http = request.http();
         String entity = http.pathParamMap().getOrDefault("entity", request.query("entity"));
-        boolean isGpx = format.equals("gpx");
-        ByteArrayBuilder file = new ByteArrayBuilder();
-        Writer out = new BufferedWriter(new OutputStreamWriter(file, StandardCharsets.UTF_8));
-        Export export = switch (format) {
-            case "gpx" -> Export.gpx(entity, out);
-            case "excel-csv" -> Export.csv(listing, json, CsvWriter.forSpreadsheet(out));
-            default -> Export.csv(listing, json, CsvWriter.forProgram(out));
-        };
-        long deadline = System.nanoTime() + FILE_TIMEOUT.toNanos();
-        Pages.Items page = first;
-        export.write(page.list());
-        while (page.next() != null && isWholeFile()) {
-            page = pages.read(page.next(), limit);
-            export.write(page.list());
-            if (file.size() > MAX_FILE_MIB << 20 || (page.next() != null && System.nanoTime() - deadline > 0)) {
-                throw new HttpStatusException(
-                        ErrorCode.ANSWER_TOO_LARGE,
-                        "the file needs more than " + MAX_FILE_MIB + " MiB or " + FILE_TIMEOUT.toSeconds()
-                                + " s; choose a shorter time range, or use the command 'hereabouts history'");
-            }
+        String next = begun.first().next();
+        if (next != null && !isWholeFile()) {
+            Downloads.linkToNext(request, next);
         }
-        export.finish();
-        out.flush();
-
-        String name =
-                (listing.name().toLowerCase(Locale.ROOT) + " " + entity).strip().replaceAll("\\W+", "-");
-        http.header("Content-Disposition", "attachment; filename=\"" + name + (isGpx ? ".gpx" : ".csv") + "\"");
-        if (page.next() != null) {
-            String path = URI.create(OriginPolicy.baseOfLinks(http)).getPath() + http.path();
-            http.header("Link", "<" + path + queryAfter(page.next()) + ">; rel=\"next\"");
+        if (begun.recording().lagSeconds() != null) {
+            http.header("History-Lag-Seconds", Decimals.format(begun.recording().lagSeconds()));
         }
-        if (recording.lagSeconds() != null) {
-            http.header("History-Lag-Seconds", Decimals.format(recording.lagSeconds()));
-        }
-        for (String warning : warnings) {
-            http.res()
-                    .addHeader(
-                            "History-Warning",
-                            Excerpt.of(warning, MAX_HEADER_LENGTH).replaceAll("[^ -~]", "?"));
-        }
-        http.status(200)
-                .contentType(isGpx ? "application/gpx+xml" : "text/csv; charset=utf-8")
-                .outputStream()
-                .write(file.toByteArray());
-    }
-
-    private String queryAfter(String cursor) {
-        Map<String, String> query = new TreeMap<>(parameters.values());
-        query.put("after", cursor);
-        return query.entrySet().stream()
-                .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
-                .collect(Collectors.joining("&", "?", ""));
+        Downloads.warn(request, warnings);
+        ZoneId zone = parameters.zone();
+        downloads.send(
+                request,
+                listing.name().toLowerCase(Locale.ROOT) + " " + entity,
+                format,
+                out -> format.equals("gpx")
+                        ? new GpxExport(entity, out)
+                        : listing.csv(json, CsvTable.of(format, out, zone)),
+                new Export.Page(begun.first().list(), isWholeFile() ? next : null),
+                after -> {
+                    Pages.Items page = turns.call(() -> begun.pages().read(after, limit));
+                    return new Export.Page(page.list(), page.next());
+                });
     }
 }

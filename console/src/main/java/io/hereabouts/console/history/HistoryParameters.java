@@ -9,10 +9,13 @@ import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.TimeFormat;
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.http.QueryParameters;
 import io.hereabouts.schemas.expression.ContentFilter;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +37,7 @@ record HistoryParameters(Map<String, String> values, Instant now) {
     static final int MAX_LIMIT = 10_000;
     static final int MAX_STEPS = 10_000;
 
+    private static final int MAX_FIELDS = 100;
     private static final int DEFAULT_STEPS = 300;
     private static final int MAX_TOLERANCE_METRES = 100_000;
     private static final long DAY_SECONDS = 86_400;
@@ -87,8 +91,12 @@ record HistoryParameters(Map<String, String> values, Instant now) {
         return new TimeRange(from, to);
     }
 
-    /** Returns the parameters that say which values a series summarizes, and how. */
-    Measure measure() {
+    /**
+     * Returns the parameters that say which values a series summarizes, and how, for each of its fields.
+     *
+     * @param fields the values of the parameter {@code field}
+     */
+    List<Measure> measures(List<String> fields) {
         SeriesKind kind = read("kind", SeriesKind::parse).orElse(has("weight") ? SeriesKind.SAMPLE : null);
         if (has(kind == SeriesKind.SAMPLE ? "maxAge" : "weight")) {
             throw new HttpStatusException(
@@ -97,19 +105,55 @@ record HistoryParameters(Map<String, String> values, Instant now) {
                             ? "maxAge: is only for the kinds level, counter and distance"
                             : "weight: is only for the kind sample");
         }
-        if (kind == SeriesKind.DISTANCE && has("field")) {
+        if (kind == SeriesKind.DISTANCE && !fields.isEmpty()) {
             throw new HttpStatusException(
                     400, "field: is not for the kind distance, which is measured along the track");
         }
-        return new Measure(
-                kind == SeriesKind.DISTANCE ? "" : Request.required("field", text("field")),
-                kind,
-                number("maxAge", 1, MAX_AGE_SECONDS).map(Duration::ofSeconds).orElse(null),
-                read("filter", HistoryParameters::filter).orElse(null),
-                text("weight"));
+        if (kind != SeriesKind.DISTANCE && fields.isEmpty()) {
+            var _ = Request.required("field", null);
+        }
+        Duration maxAge =
+                number("maxAge", 1, MAX_AGE_SECONDS).map(Duration::ofSeconds).orElse(null);
+        ContentFilter filter = filter();
+        String weight = text("weight");
+        // Beside the speeds that they weight, the counts of vehicles must keep their zeros and their plain mean.
+        return (fields.isEmpty() ? List.of("") : fields)
+                .stream()
+                        .map(field -> new Measure(
+                                field, kind, maxAge, filter, fields.size() > 1 && field.equals(weight) ? null : weight))
+                        .toList();
     }
 
-    private static ContentFilter filter(String expression) {
+    /** Returns all values of the parameter {@code field}, which can be repeated. */
+    static List<String> fields(Request request) {
+        List<String> fields =
+                QueryParameters.split(request.http().queryString()).getOrDefault("field", List.of()).stream()
+                        .filter(field -> !field.isEmpty())
+                        .map(field -> Request.mqttString("field", field))
+                        .distinct()
+                        .toList();
+        if (fields.size() > MAX_FIELDS) {
+            throw new HttpStatusException(
+                    400, "field: is given " + fields.size() + " times, the limit is " + MAX_FIELDS);
+        }
+        return fields;
+    }
+
+    @Nullable
+    ContentFilter filter() {
+        return read("filter", HistoryParameters::compile).orElse(null);
+    }
+
+    @Nullable
+    TopicFilter topic() {
+        return read("topic", TopicFilter::parse).orElse(null);
+    }
+
+    ZoneId zone() {
+        return read("timeZone", TimeFormat::zone).orElse(ZoneOffset.UTC);
+    }
+
+    private static ContentFilter compile(String expression) {
         ContentFilter filter = ContentFilter.compile(expression);
         if (filter.readsUserProperties()) {
             throw new IllegalArgumentException("user properties are not recorded; use topic, entity or payload");
@@ -118,21 +162,20 @@ record HistoryParameters(Map<String, String> values, Instant now) {
     }
 
     /** Returns the steps of a series. The default is the shortest round duration that gives at most 300 steps. */
-    Steps steps() {
+    Steps steps(int maxSteps) {
         TimeRange range = range();
         double seconds = Duration.between(range.from(), range.to()).toMillis() / 1_000.0;
         long step = number("step", 1, Integer.MAX_VALUE)
                 .map(Long::valueOf)
                 .orElseGet(() -> roundUp(seconds / DEFAULT_STEPS));
-        long shortest = (long) Math.ceil(seconds / MAX_STEPS);
+        long shortest = (long) Math.ceil(seconds / maxSteps);
         if (step < shortest) {
             throw new HttpStatusException(
                     400,
-                    "step: gives more than " + MAX_STEPS + " steps; choose at least " + shortest
+                    "step: gives more than " + maxSteps + " steps; choose at least " + shortest
                             + " seconds, or a shorter range");
         }
-        return new Steps(
-                Duration.ofSeconds(step), read("timeZone", TimeFormat::zone).orElse(ZoneOffset.UTC));
+        return new Steps(Duration.ofSeconds(step), zone());
     }
 
     private static long roundUp(double seconds) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Cursor;
 import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryPage;
 import io.hereabouts.runtime.http.AnswerBudget;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +22,28 @@ interface Pages {
     record Items(List<ObjectNode> list, @Nullable String next) {
 
         /**
-         * Converts rows into JSON. The page ends early if it spends an {@link AnswerBudget}.
+         * Converts some rows of a page into JSON. The page ends early if it spends an {@link AnswerBudget}.
          *
-         * @param hasMore whether further rows follow; if so, {@code rows} must not be empty
+         * @param listed those rows of the page that the request selects, in their order
          */
-        static <T> Items of(List<T> rows, boolean hasMore, Function<T, ObjectNode> json, Function<T, Object> cursor) {
-            List<ObjectNode> list =
-                    AnswerBudget.ofPage(Request.JSON).take(rows.stream().map(json));
-            boolean continues = hasMore || list.size() < rows.size();
+        static <T> Items of(
+                HistoryPage<T> page, List<T> listed, Function<T, ObjectNode> json, Function<T, Object> cursor) {
+            return of(page, listed, json, cursor, AnswerBudget.ofPage(Request.JSON));
+        }
+
+        /** @param budget must not be spent yet */
+        static <T> Items of(
+                HistoryPage<T> page,
+                List<T> listed,
+                Function<T, ObjectNode> json,
+                Function<T, Object> cursor,
+                AnswerBudget budget) {
+            List<ObjectNode> list = budget.take(listed.stream().map(json));
+            if (list.size() < listed.size()) {
+                return new Items(list, cursor.apply(listed.get(list.size() - 1)).toString());
+            }
             return new Items(
-                    list, continues ? cursor.apply(rows.get(list.size() - 1)).toString() : null);
+                    list, page.hasMore() ? cursor.apply(page.items().getLast()).toString() : null);
         }
     }
 
@@ -38,7 +52,7 @@ interface Pages {
      *
      * @param after {@link Items#next} of the previous page, or null for the first page
      */
-    Items read(@Nullable String after, int limit) throws HistoryException;
+    Items read(@Nullable String after, int limit) throws HistoryException, WorldUnavailableException;
 
     /** Parses {@code after} for a list that is ordered by time, or rejects the request with status 400. */
     static Cursor.@Nullable Token cursor(@Nullable String after) {

@@ -35,8 +35,17 @@ public final class OriginPolicy implements Handler {
             + " base-uri 'none'; form-action 'none'; frame-ancestors ";
 
     /** The paths at which a POST only reads, because its body is a query. */
-    private static final Set<String> QUERIES =
-            Set.of("/api/state", "/api/history/series", "/api/resolve", "/api/constraint", Routes.LIVE_PATH);
+    private static final Set<String> QUERIES = Set.of(
+            "/api/state",
+            "/api/history/messages",
+            "/api/history/series",
+            "/api/history/days",
+            "/api/history/visits",
+            "/api/history/entities",
+            "/api/events",
+            "/api/resolve",
+            "/api/constraint",
+            Routes.LIVE_PATH);
 
     private static final String CROSS_ORIGIN = OriginPolicy.class.getName() + ".crossOrigin";
     private static final String BASE_OF_LINKS = OriginPolicy.class.getName() + ".baseOfLinks";

@@ -86,8 +86,12 @@ public final class PastStates {
 
     /** Limits an endpoint like {@link Routes#limited}, with the given permits only if it is asked for the present. */
     Routes.Endpoint limited(Shares forPresent, Routes.Endpoint endpoint) {
-        return request -> Routes.limited(request.query("at").isEmpty() ? forPresent : requests, endpoint)
-                .answer(request);
+        return request ->
+                Routes.limited(permitsFor(request, forPresent), endpoint).answer(request);
+    }
+
+    Shares permitsFor(Request request, Shares forPresent) {
+        return request.query("at").isEmpty() ? forPresent : requests;
     }
 
     /**

@@ -18,12 +18,13 @@ import org.locationtech.jts.geom.CoordinateXY;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.Point;
 
 /**
- * The spatial condition of a query of the latest state: a geofence or a moving stage. An entity that is a line or an
+ * The spatial condition of a query of the state or the history: a geofence or a moving stage. An entity that is a line or an
  * area matches a geofence if it intersects the geofence. Not thread-safe.
  */
-final class SearchArea {
+public final class SearchArea {
 
     private final Area area;
 
@@ -33,8 +34,10 @@ final class SearchArea {
     private final PreparedStage stage;
 
     private final List<Envelope> boxes;
+    private final boolean isMovingStage;
 
-    private SearchArea(Area area, PreparedStage stage) {
+    private SearchArea(Area area, PreparedStage stage, boolean isMovingStage) {
+        this.isMovingStage = isMovingStage;
         this.area = area;
         this.stage = stage;
         this.boxes = area.boxes();
@@ -51,10 +54,14 @@ final class SearchArea {
                     .createPoint(new CoordinateXY(
                             circle.center().lon(), circle.center().lat()));
             Condition near = new Condition.Related(Relation.DWITHIN, circle.metres(), null);
-            return new SearchArea(circle, new PreparedStage(near, Quantifier.ANY, List.of(center)));
+            return new SearchArea(
+                    circle, new PreparedStage(near, Quantifier.ANY, List.of(center)), /* isMovingStage= */ false);
         }
         Geometry polygons = ((Polygons) geofence).geometry();
-        return new SearchArea(geofence, new PreparedStage(Condition.INTERSECTS, Quantifier.ANY, List.of(polygons)));
+        return new SearchArea(
+                geofence,
+                new PreparedStage(Condition.INTERSECTS, Quantifier.ANY, List.of(polygons)),
+                /* isMovingStage= */ false);
     }
 
     /**
@@ -67,7 +74,8 @@ final class SearchArea {
         return new SearchArea(
                 place.map(geofence::at)
                         .orElseGet(() -> new StageArea(geofence.condition(), Quantifier.ANY, references)),
-                new PreparedStage(geofence.condition(), Quantifier.ANY, references));
+                new PreparedStage(geofence.condition(), Quantifier.ANY, references),
+                /* isMovingStage= */ false);
     }
 
     /**
@@ -78,7 +86,8 @@ final class SearchArea {
     static SearchArea of(Stage moving, List<Geometry> references) {
         return new SearchArea(
                 new StageArea(moving.where(), moving.match(), references),
-                new PreparedStage(moving.where(), moving.match(), references));
+                new PreparedStage(moving.where(), moving.match(), references),
+                /* isMovingStage= */ true);
     }
 
     /**
@@ -100,5 +109,21 @@ final class SearchArea {
         }
         Location point = entity.point();
         return point == null ? stage.holds(entity.geometry(), budget) : area.covers(point, budget);
+    }
+
+    /** Returns whether a geometry of the world model matches, which must not be empty. */
+    boolean contains(Geometry geometry, WorkBudget budget) {
+        return mayMatchInside(geometry.getEnvelopeInternal())
+                && (geometry instanceof Point point
+                        ? area.covers(new Location(point.getX(), point.getY()), budget)
+                        : stage.holds(geometry, budget));
+    }
+
+    Area area() {
+        return area;
+    }
+
+    boolean isMovingStage() {
+        return isMovingStage;
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.console.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.model.entity.EntityId;
@@ -18,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ public final class StateApi {
     private final WorldModel world;
     private final PositionSource positions;
     private final DescriptorLimits limits;
+    private final StateFiles files;
 
     /**
      * Limits concurrent searches, so that CPU time and database connections remain for an edge and a resolver in the
@@ -56,7 +59,13 @@ public final class StateApi {
     private final Audit audit = new Audit(Clock.systemUTC());
 
     public StateApi(
-            LatestState state, PastStates past, WorldModel world, PositionSource positions, DescriptorLimits limits) {
+            LatestState state,
+            PastStates past,
+            WorldModel world,
+            PositionSource positions,
+            DescriptorLimits limits,
+            StateFiles files) {
+        this.files = files;
         this.state = state;
         this.past = past;
         this.world = world;
@@ -65,14 +74,10 @@ public final class StateApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(
-                HandlerType.GET,
-                "/api/state",
-                Permission.READ_STATE,
-                past.limited(searches, request -> search(request, false)));
+        routes.add(HandlerType.GET, "/api/state", Permission.READ_STATE, request -> search(request, false));
         routes.add(HandlerType.POST, "/api/state", Permission.READ_STATE, request -> {
             request.caller().require(Permission.READ_WORLD);
-            return past.limited(searches, permitted -> search(permitted, true)).answer(request);
+            return search(request, true);
         });
         routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, past.limited(lookups, this::feature));
         routes.add(
@@ -83,11 +88,23 @@ public final class StateApi {
         routes.add(HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, this::forget);
     }
 
-    private Object search(Request request, boolean hasDescriptor) throws Exception {
+    private @Nullable Object search(Request request, boolean hasDescriptor) throws Exception {
+        if (!StateFiles.isAskedFor(request)) {
+            return past.limited(searches, permitted -> page(permitted, permitted.parameters(), hasDescriptor))
+                    .answer(request);
+        }
+        Shares permits = past.permitsFor(request, searches);
+        files.send(
+                request,
+                parameters -> permits.call(request.caller().owner(), () -> page(request, parameters, hasDescriptor)));
+        return null;
+    }
+
+    private JsonNode page(Request request, Map<String, String> parameters, boolean hasDescriptor) throws Exception {
         Caller caller = request.caller();
         Optional<Instant> at = PastStates.timeOf(request);
         QueryParser parser = new QueryParser(
-                request.parameters(),
+                parameters,
                 caller,
                 world,
                 at.map(time -> past.positions(caller, time)).orElse(positions));

@@ -1,13 +1,11 @@
 package io.hereabouts.console.state;
 
 import io.hereabouts.model.cost.WorkBudget;
-import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.schemas.state.ValuesInput;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,25 +16,20 @@ import org.locationtech.jts.geom.Envelope;
  * The conditions of a query of the latest state. An entity must meet all of them, and a null condition accepts every
  * entity. Not thread-safe.
  *
- * @param members the sorted ids of the entities in a neighborhood
- * @param prefix the text that the entity id must begin with
  * @param inside a geofence of a geofence collection; the tracker must have seen the entity enter it, and not exit
  * @param notBefore the minimum of the entity's {@link StateRow#eventTime}, and of the fields that the filter sees, in
  *     epoch milliseconds
  * @param filter a content filter that must be true for the newest values in the entity's last payloads
  */
 record StateConditions(
-        List<SearchArea> areas,
-        @Nullable List<EntityId> members,
-        String prefix,
-        @Nullable Category category,
+        EntitySelection entities,
         @Nullable EntityId inside,
         long notBefore,
         StatusFilter status,
         @Nullable Filter filter) {
 
     static final StateConditions ALL =
-            new StateConditions(List.of(), null, "", null, null, Long.MIN_VALUE, StatusFilter.ANY, null);
+            new StateConditions(EntitySelection.ALL, null, Long.MIN_VALUE, StatusFilter.ANY, null);
 
     /**
      * The work steps charged for testing one entity. The number need not be exact, because a query's budget is only a
@@ -101,7 +94,7 @@ record StateConditions(
      * true may be a false positive.
      */
     boolean mayMatchInside(Envelope box) {
-        return areas.stream().allMatch(area -> area.mayMatchInside(box));
+        return entities.areas().stream().allMatch(area -> area.mayMatchInside(box));
     }
 
     /**
@@ -111,16 +104,13 @@ record StateConditions(
      */
     boolean contains(StateRow entity, WorkBudget budget) {
         budget.spend(STEPS_PER_TEST);
-        PhysicalEntity physical = entity.physical();
         return entity.eventTime() >= notBefore
                 && status.accepts(entity)
-                && entity.id().startsWith(prefix)
-                && (category == null || (physical != null && physical.isA(category)))
+                && entities.accepts(entity.id(), entity.physical())
                 && (inside == null
                         || entity.geofences().stream()
                                 .anyMatch(each -> each.geofence().equals(inside.value())))
-                && (members == null || Collections.binarySearch(members, EntityId.of(entity.id())) >= 0)
-                && areas.stream().allMatch(area -> area.contains(entity, budget))
+                && entities.areas().stream().allMatch(area -> area.contains(entity, budget))
                 && (filter == null || filter.passes(entity, notBefore));
     }
 }

@@ -116,13 +116,13 @@ public final class StateQuery {
 
     /** Returns the entities after the end of the previous page that could match the selection, sorted by id. */
     private Iterable<StateRow> candidatesAfterCursor(VisibleStates states) {
-        List<EntityId> members = selection.members();
+        List<EntityId> members = selection.entities().members();
         Optional<List<StateRow>> few = Optional.empty();
         if (members != null && members.size() <= MAX_SORTED) {
             few = Optional.of(members.stream()
                     .flatMap(id -> states.get(id.value()).stream())
                     .toList());
-        } else if (!selection.areas().isEmpty()) {
+        } else if (!selection.entities().areas().isEmpty()) {
             few = states.candidates(selection::mayMatchInside, MAX_SORTED);
         }
         if (few.isPresent()) {
@@ -131,7 +131,7 @@ public final class StateQuery {
                     .sorted(Comparator.comparing(StateRow::id))
                     .toList();
         }
-        String prefix = selection.prefix();
+        String prefix = selection.entities().prefix();
         String first = after.id().compareTo(prefix) < 0 ? prefix : after.id();
         return () -> Streams.stream(states.rowsFrom(first).iterator())
                 .filter(entity -> !entity.id().equals(after.id()))

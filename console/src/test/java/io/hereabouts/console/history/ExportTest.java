@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.hereabouts.console.export.CsvTable;
+import io.hereabouts.console.export.Export;
 import io.hereabouts.history.Cursor;
 import io.hereabouts.history.TrackPoint;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.table.CsvWriter;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -79,7 +81,7 @@ class ExportTest {
     @Test
     void shouldWriteOnlyValuesThatGpxAllows() throws Exception {
         StringWriter out = new StringWriter();
-        Export gpx = Export.gpx("<a&" + (char) 0xFFFF, out);
+        Export gpx = new GpxExport("<a&" + (char) 0xFFFF, out);
         gpx.write(List.of(fix("")));
         gpx.finish();
 
@@ -90,7 +92,8 @@ class ExportTest {
 
     private static String csv(String... payloads) throws IOException {
         StringWriter out = new StringWriter();
-        Export.csv(Listing.TRACK, MissingNode.getInstance(), CsvWriter.forProgram(out))
+        Listing.TRACK
+                .csv(MissingNode.getInstance(), CsvTable.of("csv", out, ZoneOffset.UTC))
                 .write(Stream.of(payloads).map(ExportTest::fix).toList());
         return out.toString();
     }

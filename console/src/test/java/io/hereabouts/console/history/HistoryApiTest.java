@@ -1,6 +1,8 @@
 package io.hereabouts.console.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.console.Console;
@@ -12,20 +14,28 @@ import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.net.HttpURLConnection;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +101,51 @@ class HistoryApiTest {
 
             assertThat(response.statusCode()).isEqualTo(422);
             assertThat(response.body()).contains("choose a shorter time range");
+        }
+    }
+
+    @Test
+    void shouldStreamAFileAndAbortItIfALaterPageFails(@TempDir Path directory) throws Exception {
+        WorldModel failing = (WorldModel) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {WorldModel.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("entities")
+                            && arguments[0].toString().contains("van/late")) {
+                        throw new WorldUnavailableException("the world model is down");
+                    }
+                    return method.invoke(world, arguments);
+                });
+        try (HistoryDatabase database = HistoryDatabase.embedded(directory);
+                Console console = launch(failing, database)) {
+            send(console, "history/visits", "").get();
+            try (var sql = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("history.db"));
+                    var statement = sql.createStatement()) {
+                statement.execute("""
+                        WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i <= 10000)
+                        INSERT INTO visits (entity, entered, geofence, collection, replayed, exited, arrived)
+                        SELECT iif(i > 10000, 'van/late', 'van/1'), i, 'site/1', 'sites', 0, i, i FROM n""");
+            }
+            String file = "history/visits?format=csv&to=1970-01-02T00:00Z";
+
+            assertThat(send(console, file, "").get().body()).hasLineCount(10_002);
+            assertThat(send(console, file + "&category=van", ""))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(IOException.class);
+            for (String encoding : List.of("identity", "gzip")) {
+                var request = (HttpURLConnection) console.url()
+                        .resolve("/api/" + file + "&category=van")
+                        .toURL()
+                        .openConnection();
+                request.setRequestProperty("Accept-Encoding", encoding);
+                var saved = new ByteArrayOutputStream();
+                try (InputStream body = encoding.equals("gzip")
+                        ? new GZIPInputStream(request.getInputStream())
+                        : request.getInputStream()) {
+                    assertThatIOException().isThrownBy(() -> body.transferTo(saved));
+                }
+                assertThat(saved.toString(UTF_8))
+                        .endsWith("ERROR: this file is incomplete: the world model is down\r\n");
+            }
         }
     }
 

@@ -50,7 +50,9 @@ class HistoryParametersFuzzTest {
             TimeRange range = parameters.range();
             assertThat(range.from()).isAfterOrEqualTo(TimeRange.ALL.from());
             assertThat(Duration.between(range.from(), range.to())
-                            .dividedBy(parameters.steps().length()))
+                            .dividedBy(parameters
+                                    .steps(HistoryParameters.MAX_STEPS)
+                                    .length()))
                     .isLessThanOrEqualTo(HistoryParameters.MAX_STEPS);
             // Adding zero turns -0 into 0.
             assertThat(parameters.tolerance() + 0.0).isFinite().isNotNegative();

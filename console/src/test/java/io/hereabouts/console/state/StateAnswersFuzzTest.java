@@ -127,14 +127,7 @@ class StateAnswersFuzzTest {
     private static List<JsonNode> answers(StateTable table) throws Exception {
         List<JsonNode> answers = new ArrayList<>(OgcAnswers.about(table.visibleIn(EntityScope.ALL), "van/0"));
         StateConditions filtered = new StateConditions(
-                List.of(),
-                null,
-                "",
-                null,
-                null,
-                Long.MIN_VALUE,
-                StatusFilter.ANY,
-                new StateConditions.Filter(FILTER, true));
+                EntitySelection.ALL, null, Long.MIN_VALUE, StatusFilter.ANY, new StateConditions.Filter(FILTER, true));
         for (StateConditions selection : List.of(StateConditions.ALL, filtered)) {
             ArrayNode features = JsonNodeFactory.instance.arrayNode();
             new StateQuery(selection, null, StatePage.Cursor.START, QueryParser.MAX_LIMIT)

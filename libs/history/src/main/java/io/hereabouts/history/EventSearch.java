@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the newest events of a selection. It merges several queries that each read an index in the order of the times,
  * because a single query would sort all events of a busy rule or geofence. Not thread-safe.
  */
-record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
+record EventSearch(Sql sql, EntityScope readable, EntityScope scope, EventSelection events) {
 
     private static final String COLUMNS =
             "time, id, publication_id, event, rule, entity, geofence, since, replayed, distance, reason, excerpt, late";
@@ -153,7 +153,7 @@ record EventSearch(Sql sql, EntityScope scope, EventSelection events) {
     }
 
     private Select select(@Nullable Cursor after) {
-        Select query = new Select(COLUMNS, "events").atVisibleGeofence(scope);
+        Select query = new Select(COLUMNS, "events").atVisibleGeofence(readable);
         if (after != null) {
             query.where("time <= ? AND (time < ? OR id < ?)", after.time(), after.time(), after.sequence());
         }

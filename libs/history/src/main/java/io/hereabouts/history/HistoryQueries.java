@@ -2,16 +2,14 @@ package io.hereabouts.history;
 
 import static io.hereabouts.history.SeriesKind.LEVEL;
 import static io.hereabouts.history.SeriesKind.SAMPLE;
-import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.geofence.Area;
-import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.avro.EntityState;
-import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -38,7 +36,6 @@ public final class HistoryQueries {
     /** The size of the largest payload that a query reads, which is also the largest that an expression can read. */
     private static final int MAX_PAYLOAD_BYTES = 64 << 10;
 
-    private static final String FIX_CURSOR = "time, kafka_offset, hash";
     private static final String VISIT_CURSOR =
             "entered, id, entity || '\n' || geofence || '\n' || collection || '\n' || replayed";
 
@@ -83,14 +80,18 @@ public final class HistoryQueries {
             @Nullable Integer perRule) {}
 
     private final HistoryDatabase database;
+    private final EntityScope readable;
+
+    /** The entities that the queries are about, which are among the readable ones. */
     private final EntityScope scope;
 
     /** Creates queries of the whole history. */
     public HistoryQueries(HistoryDatabase database) {
-        this(database, EntityScope.ALL);
+        this(database, EntityScope.ALL, EntityScope.ALL);
     }
 
-    private HistoryQueries(HistoryDatabase database, EntityScope scope) {
+    private HistoryQueries(HistoryDatabase database, EntityScope readable, EntityScope scope) {
+        this.readable = readable;
         this.database = database;
         this.scope = scope;
     }
@@ -101,10 +102,29 @@ public final class HistoryQueries {
      * {@link #rulesWithEvents} is not limited.
      */
     public HistoryQueries limitedTo(EntityScope readable) {
-        return new HistoryQueries(database, readable);
+        return new HistoryQueries(database, readable, readable);
     }
 
-    private Select messages(String columns, MessageSegment segment) {
+    /** Returns queries about only those of the entities of these queries that match a pattern. */
+    public HistoryQueries about(EntityPattern entities) {
+        return new HistoryQueries(database, readable, EntityScope.of(scope.patternsWithin(entities)));
+    }
+
+    /** Returns whether these queries can answer about an entity. */
+    public boolean isAbout(EntityId entity) {
+        return scope.contains(entity.value());
+    }
+
+    /**
+     * Returns the ids of the entities that may have messages, events or visits in a range, in the order of their bytes.
+     *
+     * @param after the last id of the previous page, or an empty string
+     */
+    public HistoryPage<EntityId> ids(TimeRange range, String after, int limit) throws HistoryException {
+        return database.read(sql -> RecordedIds.page(sql, scope, range, after, limit));
+    }
+
+    private Select select(String columns, MessageSegment segment) {
         return new Select(columns, segment.table()).about(scope);
     }
 
@@ -116,8 +136,10 @@ public final class HistoryQueries {
             throws HistoryException {
         Cursor.Token from = after;
         while (true) {
-            HistoryPage<TrackPoint> page = recordedFixes(entity, range, from, limit);
-            List<TrackPoint> kept = database.read(sql -> StrayFixes.without(sql, entity, page.items()));
+            Cursor.Token start = from;
+            HistoryPage<RecordedMessage> page = database.read(
+                    sql -> new MessageSearch(sql, scope, entity, /* needsLocation= */ true).page(range, start, limit));
+            List<TrackPoint> kept = MessageSearch.fixesOf(page);
             if (!kept.isEmpty() || page.items().isEmpty() || !page.hasMore()) {
                 return new HistoryPage<>(kept, page.hasMore());
             }
@@ -125,52 +147,19 @@ public final class HistoryQueries {
         }
     }
 
-    private HistoryPage<TrackPoint> recordedFixes(
-            EntityId entity, TimeRange range, Cursor.@Nullable Token after, int limit) throws HistoryException {
-        String columns = FIX_CURSOR + ", lon, lat, topic, " + bounded("payload") + ", " + bounded("raw_payload");
-        // The range is narrowed to the cursor, because SQLite uses only one lower bound to search an index.
-        boolean isInside = after != null
-                && after.time().isAfter(range.from())
-                && after.time().isBefore(range.to());
-        TimeRange rest = isInside ? new TimeRange(requireNonNull(after).time(), range.to()) : range;
-        return database.read(sql -> {
-            TrackPage page = new TrackPage(limit);
-            Cursor last = after == null ? null : findFix(sql, entity, after);
-            for (MessageSegment segment : MessageSegment.during(sql, rest)) {
-                if (!page.reaches(segment.first())) {
-                    break;
-                }
-                Select query = messages(columns, segment)
-                        .where("entity = ? AND lon IS NOT NULL", entity.value())
-                        .during(rest);
-                if (last != null) {
-                    query.where(
-                            "time > ? OR (time = ? AND kafka_offset > ?)", last.time(), last.time(), last.sequence());
-                }
-                sql.scan(query.then("ORDER BY time, kafka_offset LIMIT " + (limit + 1)), row -> {
-                    byte[] raw = row.getBytes(8);
-                    return page.offer(new TrackPoint(
-                            Cursor.read(sql, row),
-                            new Location(row.getDouble(4), row.getDouble(5)),
-                            row.getString(6),
-                            raw == null ? row.getString(7) : null,
-                            raw == null ? null : ByteBuffer.wrap(raw).asReadOnlyBuffer(),
-                            segment.replayed()));
-                });
-            }
-            return page.toPage();
-        });
+    /** Returns the time of the last fix of the {@link #track} in a range. */
+    public Optional<Instant> lastFix(EntityId entity, TimeRange range) throws HistoryException {
+        return database.read(sql -> new MessageSearch(sql, scope, entity, /* needsLocation= */ true).lastFix(range));
     }
 
-    private Cursor findFix(Sql sql, EntityId entity, Cursor.Token token) throws SQLException {
-        List<Select> queries =
-                MessageSegment.during(
-                                sql, new TimeRange(token.time(), token.time().plusMillis(1)))
-                        .stream()
-                        .map(segment -> messages(FIX_CURSOR, segment)
-                                .where("entity = ? AND time = ?", entity.value(), token.time()))
-                        .toList();
-        return token.find(sql, queries, /* isNewestFirst= */ false);
+    /**
+     * Returns the messages of an entity, with or without a location, the oldest first. A page ends at about 4 MiB of
+     * payloads, and is empty only at the end.
+     */
+    public HistoryPage<RecordedMessage> messages(
+            EntityId entity, TimeRange range, Cursor.@Nullable Token after, int limit) throws HistoryException {
+        return database.read(
+                sql -> new MessageSearch(sql, scope, entity, /* needsLocation= */ false).page(range, after, limit));
     }
 
     /** Returns the latest time of any recorded message of an entity. Reads at most one row of each segment. */
@@ -181,7 +170,7 @@ public final class HistoryQueries {
             NavigableSet<Instant> times = new TreeSet<>();
             for (MessageSegment segment : segments) {
                 if (times.isEmpty() || times.last().isBefore(segment.last())) {
-                    Select query = messages("time", segment).where("entity = ?", entity.value());
+                    Select query = select("time", segment).where("entity = ?", entity.value());
                     times.addAll(sql.list(query.then("ORDER BY time DESC LIMIT 1"), row -> sql.time(row, 1)));
                 }
             }
@@ -259,7 +248,7 @@ public final class HistoryQueries {
     private Select select(VisitSelection visits) {
         return new Select(VISIT_CURSOR + ", entity, geofence, collection, exited, replayed", "visits")
                 .about(scope)
-                .atVisibleGeofence(scope)
+                .atVisibleGeofence(readable)
                 .whereGiven("entity = ?", visits.entity())
                 .whereGiven("geofence = ?", visits.geofence())
                 .whereGiven("collection = ?", visits.collection());
@@ -280,7 +269,7 @@ public final class HistoryQueries {
     public HistoryPage<ListedEvent> events(EventSelection events, Cursor.@Nullable Token after, int limit)
             throws HistoryException {
         return HistoryPage.first(
-                limit, database.read(sql -> new EventSearch(sql, scope, events).newest(after, limit + 1)));
+                limit, database.read(sql -> new EventSearch(sql, readable, scope, events).newest(after, limit + 1)));
     }
 
     /**
@@ -337,7 +326,7 @@ public final class HistoryQueries {
                 } else {
                     replays.addAll(span(
                             sql,
-                            () -> messages("time", segment)
+                            () -> select("time", segment)
                                     .whereGiven("entity = ?", entity)
                                     .during(range)));
                 }
@@ -356,7 +345,7 @@ public final class HistoryQueries {
                         sql,
                         () -> new Select("time", "events")
                                 .about(scope)
-                                .atVisibleGeofence(scope)
+                                .atVisibleGeofence(readable)
                                 .where("replayed")
                                 .during(range)),
                 range,

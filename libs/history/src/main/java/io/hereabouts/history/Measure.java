@@ -27,4 +27,13 @@ public record Measure(
     public static Measure of(String field) {
         return new Measure(field, null, null, null, null);
     }
+
+    /** Returns the times whose messages can decide the steps of a range. */
+    public TimeRange reach(TimeRange range) {
+        if (kind == SeriesKind.SAMPLE || kind == SeriesKind.COUNTER) {
+            return kind == SeriesKind.SAMPLE ? range : TimeRange.ALL;
+        }
+        Duration age = maxAge == null ? (kind == null ? SeriesKind.LEVEL : kind).defaultMaxAge() : maxAge;
+        return new TimeRange(range.from().minus(age), range.to().plus(age));
+    }
 }

@@ -9,6 +9,7 @@ import io.hereabouts.model.topic.TopicFilter;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +19,39 @@ import org.locationtech.jts.geom.Envelope;
  * The conditions that select recorded messages. A condition that is null selects all messages. Immutable.
  *
  * @param area the area in which a message was published
+ * @param standingInArea the ids of the entities whose messages without a location count as published in the area,
+ *     because the world model places these entities there
  */
 public record MessageSelection(
         TimeRange range,
         @Nullable List<EntityId> entities,
         @Nullable Area area,
+        Set<String> standingInArea,
         @Nullable TopicFilter topic) {
 
     /** The name of the column that tells a visitor whether a message is the item of a feed. */
     static final String IS_ITEM = "is_item";
 
     private static final int ENTITIES_PER_QUERY = 1_000;
+
+    /** Creates a selection whose area contains only messages with a location. */
+    public MessageSelection(
+            TimeRange range, @Nullable List<EntityId> entities, @Nullable Area area, @Nullable TopicFilter topic) {
+        this(range, entities, area, Set.of(), topic);
+    }
+
+    /** Returns the same selection for another range. */
+    public MessageSelection during(TimeRange other) {
+        return new MessageSelection(other, entities, area, standingInArea, topic);
+    }
+
+    /** Returns whether a message of one of the entities, and within the range, is in the area and has the topic name. */
+    public boolean accepts(EntityId entity, RecordedMessage message) {
+        Location location = message.location();
+        return (topic == null || topic.matches(message.topic()))
+                && (area == null
+                        || (location == null ? standingInArea.contains(entity.value()) : area.covers(location)));
+    }
 
     /**
      * Passes the selected messages to a visitor, in no particular order. The database finds candidates by bounding
@@ -67,13 +90,17 @@ public record MessageSelection(
 
     private boolean isSelected(ResultSet candidate) throws SQLException {
         return (topic == null || topic.matches(candidate.getString(4)))
-                && (area == null || area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3))));
+                && (area == null
+                        || ((!standingInArea.isEmpty() && candidate.getObject(2) == null)
+                                ? standingInArea.contains(candidate.getString("sender"))
+                                : area.covers(new Location(candidate.getDouble(2), candidate.getDouble(3)))));
     }
 
     private Select candidates(MessageSegment segment, String columns) {
         Select query = new Select(
                         "time, lon, lat, " + (topic == null ? "NULL" : "topic") + ", " + columns + ", "
-                                + segment.isOfFeed() + " AS " + IS_ITEM,
+                                + segment.isOfFeed() + " AS " + IS_ITEM
+                                + (standingInArea.isEmpty() ? "" : ", entity AS sender"),
                         segment.table())
                 .during(range);
         if (area == null) {
@@ -81,7 +108,8 @@ public record MessageSelection(
         }
         List<Envelope> boxes = area.boxes();
         return query.where(
-                "false" + " OR (lon BETWEEN ? AND ? AND lat BETWEEN ? AND ?)".repeat(boxes.size()),
+                (standingInArea.isEmpty() ? "false" : "lon IS NULL")
+                        + " OR (lon BETWEEN ? AND ? AND lat BETWEEN ? AND ?)".repeat(boxes.size()),
                 boxes.stream()
                         .flatMap(box -> Stream.of(box.getMinX(), box.getMaxX(), box.getMinY(), box.getMaxY()))
                         .toArray());

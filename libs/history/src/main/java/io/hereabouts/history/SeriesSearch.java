@@ -236,14 +236,13 @@ final class SeriesSearch {
         Set<EntityId> found = new HashSet<>();
         TimeRange range = new TimeRange(
                 messages.range().from().minus(maxAge), messages.range().to());
-        new MessageSelection(range, messages.entities(), messages.area(), messages.topic())
-                .scan(sql, scope, segments, "entity", row -> {
-                    if (found.add(EntityId.of(row.getString(5))) && found.size() > SnapshotSearch.MAX_ENTITIES) {
-                        throw new TooComplexException("a " + kind + " may have at most " + SnapshotSearch.MAX_ENTITIES
-                                + " entities; choose a smaller area, a shorter range or maxAge" + orSamples());
-                    }
-                    return true;
-                });
+        messages.during(range).scan(sql, scope, segments, "entity", row -> {
+            if (found.add(EntityId.of(row.getString(5))) && found.size() > SnapshotSearch.MAX_ENTITIES) {
+                throw new TooComplexException("a " + kind + " may have at most " + SnapshotSearch.MAX_ENTITIES
+                        + " entities; choose a smaller area, a shorter range or maxAge" + orSamples());
+            }
+            return true;
+        });
         return found;
     }
 
@@ -413,9 +412,12 @@ final class SeriesSearch {
     private @Nullable Point pointOf(ResultSet row, MeasureReader values) throws SQLException {
         Area area = messages.area();
         if (area != null && row.getObject(2) == null) {
-            // A message without a location sets no value in an area, but it can remove one.
+            // A message without a location can remove a value, but sets one only if its entity stands in the area.
             Point point = pointAnywhereOf(row, values);
-            return point == null || point.hasValue() ? null : point;
+            return point == null
+                            || (point.hasValue() && !messages.standingInArea().contains(row.getString(5)))
+                    ? null
+                    : point;
         }
         return area == null || area.covers(new Location(row.getDouble(2), row.getDouble(3)))
                 ? pointAnywhereOf(row, values)

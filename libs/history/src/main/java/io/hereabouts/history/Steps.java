@@ -21,7 +21,7 @@ public record Steps(Duration length, ZoneId zone) {
     }
 
     /** Returns the start of the step that contains a time. */
-    Instant startOf(Instant time) {
+    public Instant startOf(Instant time) {
         long clock = time.getEpochSecond() + zone.getRules().getOffset(time).getTotalSeconds();
         Instant start = Instant.ofEpochSecond(time.getEpochSecond() - Math.floorMod(clock, length.toSeconds()));
         ZoneOffsetTransition change = zone.getRules().previousTransition(time.plusNanos(1));
@@ -34,7 +34,7 @@ public record Steps(Duration length, ZoneId zone) {
     }
 
     /** Returns the end of the step that begins at {@code start}. */
-    Instant endOf(Instant start) {
+    public Instant endOf(Instant start) {
         long inside = 0;
         // No clock has ever been changed by more than a day.
         long outside = length.plusDays(2).toSeconds();

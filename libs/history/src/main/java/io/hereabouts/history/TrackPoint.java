@@ -24,9 +24,4 @@ public record TrackPoint(
     public Instant time() {
         return cursor.time();
     }
-
-    /** Returns the size of the parts that a publisher can make large, roughly in bytes. */
-    int size() {
-        return topic.length() + (json == null ? 0 : json.length()) + (rawPayload == null ? 0 : rawPayload.capacity());
-    }
 }

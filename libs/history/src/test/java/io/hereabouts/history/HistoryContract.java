@@ -2376,6 +2376,86 @@ abstract class HistoryContract {
         }
     }
 
+    @Test
+    void shouldListMessagesWithAndWithoutALocationAndMarkTheStrayFixes() throws Exception {
+        Partition log = new Partition();
+        int[] longitudes = {1, 0, 1, 2, 1, 0};
+        for (int i = 0; i < longitudes.length; i++) {
+            Instant time = NOON.plusSeconds(10L * i);
+            String payload = String.valueOf(i);
+            log.add(
+                    time,
+                    VAN,
+                    longitudes[i] == 0
+                            ? Publications.unlocated("fleet/7", time, payload)
+                            : fix("fleet/7", time, longitudes[i], payload));
+        }
+        log.recordWith(FLEET);
+        EntityId van = EntityId.of(VAN);
+
+        for (int limit : List.of(1, 4, 100)) {
+            assertThat(allPages(after -> queries.messages(van, TimeRange.ALL, after, limit), RecordedMessage::cursor))
+                    .map(each -> each.json() + (each.isStray() ? " stray" : each.location() == null ? " nowhere" : ""))
+                    .containsExactly("0", "1 nowhere", "2", "3 stray", "4", "5 nowhere");
+        }
+        assertThat(queries.lastFix(van, TimeRange.ALL)).hasValue(NOON.plusSeconds(40));
+        assertThat(queries.lastFix(van, new TimeRange(NOON, NOON.plusSeconds(35))))
+                .hasValue(NOON.plusSeconds(20));
+        assertThat(queries.lastFix(van, new TimeRange(NOON.plusSeconds(25), NOON.plusSeconds(35))))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldListTheIdsOfAllSegmentsInPagesAndWithinAScope() throws Exception {
+        List<String> ids = List.of("a", "van/1", "van/10", "van/Z", "van/\uFF21", "van/\uD83D\uDE9A", "z");
+        Partition log = new Partition();
+        for (int i = 0; i < 2 * ids.size(); i++) {
+            log.add(day(i / 5), ids.get(i * 3 % ids.size()), fix("fleet/7", day(i / 5), 1, "" + i));
+        }
+        log.recordWith(FLEET);
+        HistoryQueries limited =
+                queries.limitedTo(EntityScope.of(List.of(EntityPattern.parse("van/1"), EntityPattern.parse("z*"))));
+
+        for (int limit : List.of(1, 2, 100)) {
+            assertThat(ids(queries, limit)).isEqualTo(ids);
+            assertThat(ids(queries.about(EntityPattern.parse("van/*")), limit)).isEqualTo(ids.subList(1, 6));
+            assertThat(ids(limited, limit)).containsExactly("van/1", "z");
+            assertThat(ids(limited.about(EntityPattern.parse("van/*")), limit)).containsExactly("van/1");
+            assertThat(ids(limited.about(EntityPattern.parse("a")), limit)).isEmpty();
+        }
+    }
+
+    private static List<String> ids(HistoryQueries queries, int limit) throws HistoryException {
+        List<String> ids = new ArrayList<>();
+        for (boolean hasMore = true; hasMore; ) {
+            HistoryPage<EntityId> page = queries.ids(TimeRange.ALL, ids.isEmpty() ? "" : ids.getLast(), limit);
+            page.items().forEach(id -> ids.add(id.value()));
+            hasMore = page.hasMore();
+        }
+        return ids;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SAMPLE", "LEVEL", "COUNTER"})
+    void shouldCountTheReadingsOfASensorThatStandsInTheArea(SeriesKind kind) throws Exception {
+        Partition log = new Partition();
+        for (int i = 0; i < 6; i++) {
+            log.add(
+                    minute(i),
+                    i % 2 == 0 ? GARAGE : VAN,
+                    Publications.unlocated("fleet/7", minute(i), "{\"a\":" + i + "}"));
+        }
+        log.recordWith(FLEET);
+        TimeRange hour = new TimeRange(NOON, minute(60));
+        Measure measure = new Measure("a", kind, null, null, null);
+        var inArea = new MessageSelection(hour, null, new Circle(new Location(0, 0), 100), Set.of(GARAGE), null);
+        var byId = new MessageSelection(hour, List.of(EntityId.of(GARAGE)), null, null);
+
+        assertThat(queries.series(inArea, measure, HOURS, day(1)).steps())
+                .isNotEmpty()
+                .isEqualTo(queries.series(byId, measure, HOURS, day(1)).steps());
+    }
+
     /** Stores the speeds of two collections that have these keys. */
     private void useCollections(String first, String second) throws Exception {
         String text = "collections: {a: {%1$s, %2$s}, b: {%1$s, %3$s}}"

@@ -255,7 +255,9 @@ abstract class HistoryApiContract {
                 .contains("name (String) = truck/1", "((1 1,2 1,2 1,2 1,3 1,4 1))", "2024/03/04 09:05:00+00");
         assertThat(history("track", "truck/1", "--format=gpx")).isEqualTo(gpx);
         assertThat(history("track", "truck/1", "--format=csv")).isEqualTo(text(TRACK + "&format=csv"));
-        assertThat(text(TRACK + "&format=excel-csv")).isEqualTo("\uFEFF" + text(TRACK + "&format=csv"));
+        assertThat(text(TRACK + "&format=excel-csv"))
+                .startsWith("\uFEFFtime (UTC),lon,lat,")
+                .contains("\n2024-03-04 09:05:00,4.0,1.0,");
     }
 
     @Test
@@ -287,7 +289,9 @@ abstract class HistoryApiContract {
         assertThat(text(track + "&format=gpx&" + lastTwoPages).lines())
                 .filteredOn(line -> line.startsWith("<trkpt"))
                 .hasSize(80);
-        assertThat(api.expect(422, "GET", track + "&format=csv", "").toString()).contains("hereabouts history");
+        String csv = text(track + "&format=csv");
+        assertThat(csv.length()).isGreaterThan(32 << 20);
+        assertThat(csv.lines().count()).isEqualTo(281);
         assertThat(history("track", "camera/1", "--" + lastTwoPages)).contains("\n80 fixes");
     }
 

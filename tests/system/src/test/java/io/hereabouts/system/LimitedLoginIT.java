@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.testkit.mqtt.Ack;
@@ -22,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -175,7 +177,11 @@ class LimitedLoginIT {
             getFeatures ../ogc/collections/state/items?limit=1
             getFeatures ../ogc/collections/state/items?bbox=13,52,14,53
             getFeature ../ogc/collections/state/items/van%2Frival%2Fnamed
-            """.replace("IN_DEPOT", IN_DEPOT)
+            listStates state?format=csv
+            listStates state?format=excel-csv&category=van&PAST
+            listStatesInNeighborhood state?format=csv IN_DEPOT
+            """.concat(selectionsOfTheHistory())
+            .replace("IN_DEPOT", IN_DEPOT)
             .replace("AT_NAMED", AT_NAMED)
             .replace("EXPLAIN_OTHER", EXPLAIN.formatted("gateway"))
             .replace(
@@ -194,6 +200,40 @@ class LimitedLoginIT {
     private MqttTestClient gateway;
     private ApiClient admin;
     private ApiClient alice;
+
+    /** Returns each query of the history with each kind of selection, as a file and as a page with a cursor. */
+    private static String selectionsOfTheHistory() {
+        // At midnight, an open visit would add a row to the daily sheet.
+        ZoneOffset atNoon =
+                ZoneOffset.ofHours(12 - Instant.now().atOffset(ZoneOffset.UTC).getHour());
+        StringBuilder requests = new StringBuilder();
+        for (String query : List.of(
+                "listMessages listMessagesOfNeighborhood history/messages?",
+                "listDays listDaysOfNeighborhood history/days?timeZone="
+                        + atNoon.getId().replace("+", "%2B") + "&",
+                "getSeries getNeighborhoodSeries history/series?by=entity&field=speed&field=rivalLoad&step=86400&",
+                "getSeries getNeighborhoodSeries history/series?field=speed&step=86400&",
+                "listVisits listVisitsOfNeighborhood history/visits?",
+                "listEvents listEventsOfNeighborhood events?",
+                "listEntitiesInArea listEntitiesInAreaOfNeighborhood history/entities?bbox=13,52,14,53&")) {
+            String[] parts = query.split(" ", -1);
+            for (String form : List.of("format=csv&DAY", "limit=1&DAY")) {
+                for (String selection : List.of(
+                        "",
+                        "prefix=van/&",
+                        "prefix=van/rival&",
+                        "entity=van/rival/named&",
+                        "category=van&",
+                        "within=ENTITY%20(depot/1)&")) {
+                    requests.append(parts[0] + " " + parts[2] + selection + form + "\n");
+                }
+                for (String neighborhood : List.of("IN_DEPOT", "{'stages':[{'categories':['van']}]}")) {
+                    requests.append(parts[1] + " " + parts[2] + form + " " + neighborhood + "\n");
+                }
+            }
+        }
+        return requests.toString();
+    }
 
     @BeforeEach
     void start() throws Exception {
@@ -234,6 +274,18 @@ class LimitedLoginIT {
                 .containsExactly(OWN, "van/alice/2");
         assertThat(alice.expect(200, "GET", "history/visits", "").findValuesAsText("entity"))
                 .containsExactlyInAnyOrder(OWN, "van/alice/2");
+        for (String table : List.of("messages?", "days?", "series?by=entity&field=speed&")) {
+            assertThat(admin.expect(200, "GET", "history/" + table + "prefix=van/", "")
+                            .findValuesAsText("entity"))
+                    .contains(NAMED);
+            assertThat(alice.expect(200, "GET", "history/" + table + "prefix=van/", "")
+                            .findValuesAsText("entity"))
+                    .containsOnly(OWN, "van/alice/2");
+        }
+        String forged = new Paging.Cursor("0_0 " + NAMED, 0).toString();
+        assertThat(alice.expect(200, "GET", "history/messages?after=" + forged, "")
+                        .path("messages"))
+                .isEmpty();
         assertThat(alice.expect(403, "GET", "state/van%2Frival%2F2", "").toString())
                 .contains("user 'alice' lacks the permission read-state for entity 'van/rival/2'");
     }
@@ -442,6 +494,9 @@ class LimitedLoginIT {
             text = json.remove(List.of("recording", "timeStamp", "at", "since"))
                     .toString()
                     .replaceAll("from \\S+Z to \\S+Z", "");
+        }
+        if (path.startsWith("history/days")) {
+            text = text.replaceAll("(\"visitSeconds\":|Z,\\d+,)\\d+", "$1");
         }
         return response.statusCode() + " " + text;
     }

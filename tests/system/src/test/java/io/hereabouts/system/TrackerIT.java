@@ -492,6 +492,13 @@ class TrackerIT {
         }
     }
 
+    @Nested
+    class HistoryExports extends HistoryExportContract {
+        HistoryExports() throws IOException {
+            super(console, gateway);
+        }
+    }
+
     private String warnings() throws Exception {
         return api.expect(200, "GET", "overview", "").path("warnings").toString();
     }
