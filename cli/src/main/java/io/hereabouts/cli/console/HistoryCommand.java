@@ -198,11 +198,15 @@ public final class HistoryCommand {
             footer = "hereabouts history entities --within 'CIRCLE (13.4 52.5, 300)'")
     static final class Entities extends HistoryQuery {
 
+        @Parameters(arity = "0..1", paramLabel = "ENTITY", description = "only this entity")
+        private @Nullable String entity;
+
         @Override
         public Integer call() throws Exception {
             if (!selects()) {
                 throw new InputException("give an area with --within or --bbox");
             }
+            parameter("entity", entity);
             return print(Listing.ENTITIES, "/api/history/entities");
         }
     }

@@ -21,7 +21,6 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +60,7 @@ record DailySheet(
             throws Exception {
         Steps days = new Steps(Duration.ofDays(1), asked.zone());
         TimeRange range = wholeDays(asked.range(), days);
-        Map<String, String> values = new HashMap<>(asked.values());
-        values.put("from", range.from().toString());
-        values.put("to", range.to().toString());
-        HistoryParameters parameters = new HistoryParameters(values, asked.now());
+        HistoryParameters parameters = asked.during(range);
 
         SelectedEntities selected = selections.of(request, readable, range);
         HistoryQueries history = selected.history();
@@ -89,9 +85,9 @@ record DailySheet(
                             .map(day -> budget.charge(totals.row(day.getKey(), day.getValue(), sites)))
                             .toList();
                 });
-        answer.json().put("from", values.get("from")).put("to", values.get("to"));
+        answer.json().put("from", range.from().toString()).put("to", range.to().toString());
         answer.send(
-                () -> coverages.ofPositions(history, entity, parameters),
+                () -> coverages.ofPositions(readable, entity, parameters.ofCoverage()),
                 names.addedTo(new EntityPages(selected, DISTANCE.reach(range), windows.size(), rows), request, answer));
     }
 

@@ -67,7 +67,7 @@ final class EventEndpoints {
         answer.warnIfEmpty(() -> misspellings.ofEntity(request, "geofence", visits.geofence()));
         answer.warnIfEmpty(() -> unknownRule(request, history, "collection", visits.collection()));
         state.missingEvents().ifPresent(answer::warn);
-        answer.send(() -> history.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
+        answer.send(() -> readable.eventCoverage(visits.range(), parameters.now()), (after, limit) -> {
             HistoryPage<Visit> page = history.visits(visits, Pages.cursor(after), limit);
             List<Visit> found = selected.among(page.items(), Visit::entity);
             Map<String, String> names = displayNames.of(
@@ -131,7 +131,7 @@ final class EventEndpoints {
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
             answer.warnIfEmpty(() -> unknownRule(request, history, "rule", events.rule()));
         }
-        answer.send(() -> history.eventCoverage(expected, parameters.now()), (after, limit) -> {
+        answer.send(() -> readable.eventCoverage(expected, parameters.now()), (after, limit) -> {
             HistoryPage<ListedEvent> page =
                     history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,22 @@ record HistoryParameters(Map<String, String> values, Instant now) {
     /** Returns the range of {@code from} and {@code to}, which by default has no bounds. */
     TimeRange openRange() {
         return range(time("from").orElse(TimeRange.ALL.from()), time("to").orElse(TimeRange.ALL.to()));
+    }
+
+    /** Returns the same parameters with another range. */
+    HistoryParameters during(TimeRange range) {
+        Map<String, String> changed = new HashMap<>(values);
+        changed.put("from", range.from().toString());
+        changed.put("to", range.to().toString());
+        return new HistoryParameters(changed, now);
+    }
+
+    /**
+     * Returns the parameters for finding the gaps of a table, which only its first page lists. For a limited login, that
+     * search reads all replayed rows, so repeating it for each page would take quadratic time.
+     */
+    HistoryParameters ofCoverage() {
+        return has("after") ? during(new TimeRange(now, now)) : this;
     }
 
     private static TimeRange range(Instant from, Instant to) {

@@ -115,8 +115,8 @@ final class MessageEndpoints {
         };
         answer.send(
                 () -> needsFix
-                        ? coverages.ofPositions(history, only, parameters)
-                        : coverages.ofReadings(history, only, parameters),
+                        ? coverages.ofPositions(readable, only, parameters.ofCoverage())
+                        : coverages.ofReadings(readable, only, parameters.ofCoverage()),
                 displayNames.addedTo(new EntityPages(selected, range, /* rowsAtOnce= */ 1, rows), request, answer));
     }
 
@@ -145,7 +145,7 @@ final class MessageEndpoints {
         HistoryQueries history = selected.history();
         Area area = Request.required("within", selected.area());
         selected.warnOfMistakes(answer);
-        answer.send(() -> coverages.ofPositions(history, null, parameters), (after, limit) -> {
+        answer.send(() -> coverages.ofPositions(readable, null, parameters), (after, limit) -> {
             String last = after == null ? null : Paging.Cursor.parse(after).key();
             HistoryPage<Presence> page = history.entities(area, range, last, limit);
             List<Presence> found = selected.amongThoseInArea(page.items(), Presence::entity);

@@ -83,8 +83,8 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
                 : MessageEndpoints.otherDay(history, entity, range));
         answer.send(
                 () -> first.kind() == SeriesKind.DISTANCE
-                        ? coverages.ofPositions(history, entity, parameters)
-                        : coverages.ofReadings(history, entity, parameters),
+                        ? coverages.ofPositions(readable, entity, parameters.ofCoverage())
+                        : coverages.ofReadings(readable, entity, parameters.ofCoverage()),
                 (after, limit) -> {
                     Pages.Items page = pages.read(after, limit);
                     table.describe(answer);

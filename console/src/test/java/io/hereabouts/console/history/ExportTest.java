@@ -3,6 +3,8 @@ package io.hereabouts.console.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.history.RecordedMessage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.console.export.CsvTable;
@@ -88,6 +90,13 @@ class ExportTest {
         assertThat(out.toString())
                 .contains("<name>&lt;a&amp;?</name>", "<trkpt lat=\"-0.00001\" lon=\"-180\">")
                 .endsWith("</trkseg></trk></gpx>\n");
+    }
+
+    @Test
+    void shouldKeepTheReadingsOfAStrayFixButNotItsPlace() {
+        var stray = new RecordedMessage(new Cursor(Instant.EPOCH, 0, ""), new Location(1, 2), true, "t", "57", null, false);
+
+        assertThat(MessageEndpoints.row(EntityId.of("van/1"), stray).toString()).contains("\"payload\":57,\"lon\":null,\"lat\":null");
     }
 
     private static String csv(String... payloads) throws IOException {
