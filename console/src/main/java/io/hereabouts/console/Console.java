@@ -1,7 +1,7 @@
 package io.hereabouts.console;
 
 import io.hereabouts.console.config.ConsoleConfig;
-import io.hereabouts.console.export.Downloads;
+import io.hereabouts.console.export.FileAnswers;
 import io.hereabouts.console.history.HistoryApi;
 import io.hereabouts.console.http.ApiDefinition;
 import io.hereabouts.console.http.JavalinServer;
@@ -87,7 +87,7 @@ public final class Console implements AutoCloseable, HealthCheck {
                 live.addTo(routes);
                 Gauge.builder("hereabouts.console.clients", live::connections).register(metrics);
                 PastStates past = new PastStates(history, state, world, config);
-                Downloads downloads = new Downloads();
+                FileAnswers downloads = new FileAnswers();
                 new StateApi(
                                 state,
                                 past,

@@ -72,7 +72,7 @@ record DailySheet(
             answer.warnIfEmpty(() -> MessageEndpoints.otherDay(history, entity, range));
         }
         StepWindows windows = new StepWindows(range, days, Math.min(answer.limit(), MAX_DAYS_AT_ONCE));
-        EntityPages.Rows rows = (member, position, _, budget) -> position == null && !selected.wasInArea(member)
+        PagesByEntity.Rows rows = (member, position, _, budget) -> position == null && !selected.wasInArea(member)
                 ? new Pages.Items(List.of(), null)
                 : windows.read(position, window -> {
                     Totals totals = new Totals(history, member.id(), days, new TreeMap<>());
@@ -88,7 +88,8 @@ record DailySheet(
         answer.json().put("from", range.from().toString()).put("to", range.to().toString());
         answer.send(
                 () -> coverages.ofPositions(readable, entity, parameters.ofCoverage()),
-                names.addedTo(new EntityPages(selected, DISTANCE.reach(range), windows.size(), rows), request, answer));
+                names.addedTo(
+                        new PagesByEntity(selected, DISTANCE.reach(range), windows.size(), rows), request, answer));
     }
 
     /** A row for a part of a day would look like that of a day with little driving. */
@@ -168,7 +169,7 @@ record DailySheet(
                     .limit(MAX_NAMES)
                     .map(id -> sites.getOrDefault(id, id))
                     .collect(Collectors.joining(", ", "", day.geofences.size() > MAX_NAMES ? ", …" : ""));
-            return EntityPages.rowOf(entity)
+            return PagesByEntity.rowOf(entity)
                     .put("day", start.atZone(days.zone()).toLocalDate().toString())
                     .put("distance", Math.round(day.metres))
                     .put("firstFix", Objects.toString(day.firstFix, null))

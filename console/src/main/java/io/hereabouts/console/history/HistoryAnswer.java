@@ -2,8 +2,8 @@ package io.hereabouts.console.history;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.export.CsvTable;
-import io.hereabouts.console.export.Downloads;
 import io.hereabouts.console.export.Export;
+import io.hereabouts.console.export.FileAnswers;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Coverage;
 import io.hereabouts.history.HistoryException;
@@ -115,7 +115,7 @@ final class HistoryAnswer {
     }
 
     /** Sends the file, if the answer is one. Each further page waits for its turn, so a slow client delays no query. */
-    void sendFile(Downloads downloads, HistoryApi.Turns turns) throws Exception {
+    void sendFile(FileAnswers downloads, HistoryApi.Turns turns) throws Exception {
         if (file == null) {
             return;
         }
@@ -124,12 +124,12 @@ final class HistoryAnswer {
         String entity = http.pathParamMap().getOrDefault("entity", request.query("entity"));
         String next = begun.first().next();
         if (next != null && !isWholeFile()) {
-            Downloads.linkToNext(request, next);
+            FileAnswers.linkToNext(request, next);
         }
         if (begun.recording().lagSeconds() != null) {
             http.header("History-Lag-Seconds", Decimals.format(begun.recording().lagSeconds()));
         }
-        Downloads.warn(request, warnings);
+        FileAnswers.warn(request, warnings);
         ZoneId zone = parameters.zone();
         downloads.send(
                 request,

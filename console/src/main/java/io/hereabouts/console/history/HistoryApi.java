@@ -1,6 +1,6 @@
 package io.hereabouts.console.history;
 
-import io.hereabouts.console.export.Downloads;
+import io.hereabouts.console.export.FileAnswers;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.state.LatestState;
@@ -57,10 +57,14 @@ public final class HistoryApi {
     /** Limits the costly requests among {@link #queries}, so that the track of one entity need not wait for them. */
     private final Shares scans = new Shares("downloads, spatial and filtered queries of the history", 2, WAIT);
 
-    private final Downloads downloads;
+    private final FileAnswers downloads;
 
     public HistoryApi(
-            HistoryQueries history, LatestState state, WorldModel world, DescriptorLimits limits, Downloads downloads) {
+            HistoryQueries history,
+            LatestState state,
+            WorldModel world,
+            DescriptorLimits limits,
+            FileAnswers downloads) {
         this.downloads = downloads;
         this.history = history;
         DisplayNames names = new DisplayNames(world);

@@ -103,7 +103,7 @@ final class MessageEndpoints {
             answer.needReadings();
         }
         fields.forEach(answer.json().putArray("fields")::add);
-        EntityPages.Rows rows = (member, position, limit, budget) -> {
+        PagesByEntity.Rows rows = (member, position, limit, budget) -> {
             MessageSelection messages = selected.messagesOf(List.of(member), topic);
             HistoryPage<RecordedMessage> page = history.messages(member.id(), range, Pages.cursor(position), limit);
             List<RecordedMessage> listed = page.items().stream()
@@ -117,7 +117,7 @@ final class MessageEndpoints {
                 () -> needsFix
                         ? coverages.ofPositions(readable, only, parameters.ofCoverage())
                         : coverages.ofReadings(readable, only, parameters.ofCoverage()),
-                displayNames.addedTo(new EntityPages(selected, range, /* rowsAtOnce= */ 1, rows), request, answer));
+                displayNames.addedTo(new PagesByEntity(selected, range, /* rowsAtOnce= */ 1, rows), request, answer));
     }
 
     private static boolean passes(ContentFilter filter, EntityId entity, RecordedMessage message) {
@@ -130,7 +130,7 @@ final class MessageEndpoints {
     /** A stray fix has no coordinates, because a track omits it. Its readings stay, because a series counts them. */
     static ObjectNode row(EntityId entity, RecordedMessage message) {
         TrackPoint fix = message.fix();
-        return EntityPages.rowOf(entity)
+        return PagesByEntity.rowOf(entity)
                 .<ObjectNode>setAll(
                         payloadOf(message.topic(), message.time(), bytesOf(message.json(), message.rawPayload())))
                 .put("lon", fix == null ? null : fix.location().lon())

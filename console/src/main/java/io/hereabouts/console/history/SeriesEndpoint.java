@@ -53,14 +53,14 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
         List<EntityId> examples;
         if (isByEntity) {
             examples = Lists.transform(selected.after("", reach).members(), SelectedEntities.Member::id);
-            EntityPages.Rows rows = (member, position, _, budget) -> windows.read(position, window -> {
+            PagesByEntity.Rows rows = (member, position, _, budget) -> windows.read(position, window -> {
                 MessageSelection messages =
                         selected.messagesOf(List.of(member), topic).during(window);
-                List<ObjectNode> found = table.rows(messages, () -> EntityPages.rowOf(member.id()));
+                List<ObjectNode> found = table.rows(messages, () -> PagesByEntity.rowOf(member.id()));
                 found.forEach(budget::charge);
                 return found;
             });
-            pages = names.addedTo(new EntityPages(selected, reach, windows.size(), rows), request, answer);
+            pages = names.addedTo(new PagesByEntity(selected, reach, windows.size(), rows), request, answer);
         } else {
             MessageSelection messages = selected.messages(topic, reach);
             examples = Objects.requireNonNullElse(messages.entities(), List.of());

@@ -2,8 +2,8 @@ package io.hereabouts.console.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.console.export.CsvTable;
-import io.hereabouts.console.export.Downloads;
 import io.hereabouts.console.export.Export;
+import io.hereabouts.console.export.FileAnswers;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.model.text.TimeFormat;
 import io.hereabouts.runtime.http.HttpStatusException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Answers a search of the state with a CSV file. Thread-safe. */
-public record StateFiles(Downloads downloads, Columns columns) {
+public record StateFiles(FileAnswers downloads, Columns columns) {
 
     public interface Columns {
         Export begin(CsvTable table, boolean hasDistances);
@@ -46,11 +46,11 @@ public record StateFiles(Downloads downloads, Columns columns) {
         boolean isWhole = parameters.putIfAbsent("limit", String.valueOf(QueryParser.MAX_LIMIT)) == null;
         JsonNode answer = search.page(parameters);
         Export.Page first = pageOf(answer);
-        Downloads.warn(
+        FileAnswers.warn(
                 request,
                 answer.path("warnings").valueStream().map(JsonNode::asText).toList());
         if (!isWhole && first.next() != null) {
-            Downloads.linkToNext(request, first.next());
+            FileAnswers.linkToNext(request, first.next());
         }
         downloads.send(
                 request,

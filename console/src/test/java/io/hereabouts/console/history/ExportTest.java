@@ -3,14 +3,14 @@ package io.hereabouts.console.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.history.RecordedMessage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.console.export.CsvTable;
 import io.hereabouts.console.export.Export;
 import io.hereabouts.history.Cursor;
+import io.hereabouts.history.RecordedMessage;
 import io.hereabouts.history.TrackPoint;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -94,9 +94,11 @@ class ExportTest {
 
     @Test
     void shouldKeepTheReadingsOfAStrayFixButNotItsPlace() {
-        var stray = new RecordedMessage(new Cursor(Instant.EPOCH, 0, ""), new Location(1, 2), true, "t", "57", null, false);
+        var stray =
+                new RecordedMessage(new Cursor(Instant.EPOCH, 0, ""), new Location(1, 2), true, "t", "57", null, false);
 
-        assertThat(MessageEndpoints.row(EntityId.of("van/1"), stray).toString()).contains("\"payload\":57,\"lon\":null,\"lat\":null");
+        assertThat(MessageEndpoints.row(EntityId.of("van/1"), stray).toString())
+                .contains("\"payload\":57,\"lon\":null,\"lat\":null");
     }
 
     private static String csv(String... payloads) throws IOException {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param reach the times in which an entity must have messages to have rows
  * @param rowsAtOnce how many rows must still fit on a page for another part to be read
  */
-record EntityPages(SelectedEntities selected, TimeRange reach, int rowsAtOnce, Rows rows) implements Pages {
+record PagesByEntity(SelectedEntities selected, TimeRange reach, int rowsAtOnce, Rows rows) implements Pages {
 
     /** After this time, a page ends with the part that is being read, even if it has no row. */
     static final Duration PAGE_TIME = Duration.ofSeconds(3);

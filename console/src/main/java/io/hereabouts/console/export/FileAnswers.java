@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * Sends files of any size. A file of several pages is streamed, so its status is sent before a page can fail. The
  * connection is then aborted, which every HTTP/1.1 client reports as an error. Thread-safe.
  */
-public final class Downloads {
+public final class FileAnswers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Downloads.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FileAnswers.class);
     private static final int MAX_HEADER_LENGTH = 500;
     private static final int BUFFER_BYTES = 32 << 10;
 
