@@ -32,7 +32,10 @@ import picocli.CommandLine.Parameters;
             HistoryCommand.Entities.class,
             HistoryCommand.Series.class,
             HistoryCommand.Days.class,
-            HistoryCommand.Events.class
+            HistoryCommand.Events.class,
+            CorrectionCommands.Replays.class,
+            CorrectionCommands.Undo.class,
+            CorrectionCommands.Erase.class
         },
         footer = {"hereabouts history track van/7 --since 2h", "hereabouts history visits van/7 --day yesterday"})
 public final class HistoryCommand {

@@ -37,6 +37,11 @@ final class TimeRangeOptions {
 
     record Range(Instant from, Instant to) {}
 
+    /** Returns whether an option says when the range begins. */
+    boolean hasStart() {
+        return from != null || since != null || day != null;
+    }
+
     /** Returns the chosen range. The time zone of {@code now} applies to dates, and to times without an offset. */
     Range range(ZonedDateTime now) throws InputException {
         if (Stream.of(day, since, from == null ? to : from)

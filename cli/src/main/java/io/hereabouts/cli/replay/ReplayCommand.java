@@ -57,7 +57,8 @@ import picocli.CommandLine.Spec;
             "Publishes recorded data from CSV, Excel, NDJSON or GPX files.",
             "Publishes the rows or track points in the order of their event time. The command writes"
                     + " directly to Kafka, or with --mqtt to an edge. It reports and skips invalid lines and"
-                    + " damaged files. See docs/guides/replay.md.",
+                    + " damaged files. Its rows replace those of earlier replays with the same entity, topic name, time"
+                    + " and fields, and 'history undo' takes it back. See docs/guides/replay.md.",
             "The exit code is 1 if Kafka or the edge failed or refused publications, if a file was"
                     + " damaged, or if no line was valid. It is 2 if an option, the mapping or a file is wrong, and 4"
                     + " if some lines were invalid."
@@ -155,6 +156,7 @@ public final class ReplayCommand implements Callable<Integer> {
             if (json) {
                 spec.commandLine().getOut().println(Json.of(e.report()));
             }
+            printId(e.report());
             throw new FailedException(String.valueOf(e.getMessage()));
         } catch (SinkFailedException e) {
             throw new FailedException(String.valueOf(e.getMessage()));
@@ -300,12 +302,21 @@ public final class ReplayCommand implements Callable<Integer> {
         return guess.mapping();
     }
 
+    private void printId(ReplayReport report) {
+        if (report.id() != null && !json && !dryRun) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.println("replay id: " + report.id() + "; 'hereabouts history undo " + report.id() + "' takes it back");
+            out.flush();
+        }
+    }
+
     private void print(ReplayReport report, PublicationSink sink) {
         PrintWriter out = spec.commandLine().getOut();
         if (sink instanceof DryRun dry) {
             dry.print(report, json, out);
         } else {
             out.println(json ? Json.of(report) : report.toString());
+            printId(report);
         }
         out.flush();
         if (report.bad() > 0 && !replay.keepsRejects()) {

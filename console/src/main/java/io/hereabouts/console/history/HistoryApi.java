@@ -47,6 +47,7 @@ public final class HistoryApi {
     private final SeriesEndpoint series;
     private final DailySheet days;
     private final EventEndpoints events;
+    private final CorrectionsApi corrections;
 
     /** Events have their own connections, because each open page polls them every second. */
     private final Shares eventSearches = new Shares("searches of the events", EVENT_CONNECTIONS, WAIT);
@@ -74,10 +75,12 @@ public final class HistoryApi {
         this.messages = new MessageEndpoints(selections, coverages, misspellings, names);
         this.series = new SeriesEndpoint(selections, coverages, misspellings, names);
         this.days = new DailySheet(state, selections, coverages, misspellings, names);
+        this.corrections = new CorrectionsApi(history, state, selections);
         this.events = new EventEndpoints(state, world, selections, names);
     }
 
     public void addTo(Routes routes) {
+        corrections.addTo(routes, queries);
         add(routes, HandlerType.GET, "/api/history/track/<entity>", Listing.TRACK, messages::track);
         // The body of a POST is the neighborhood that selects the entities.
         for (HandlerType method : List.of(HandlerType.GET, HandlerType.POST)) {

@@ -17,6 +17,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.status.TrackerStatus;
 import io.hereabouts.security.HttpAuthenticator.Caller;
@@ -261,6 +262,26 @@ public final class LatestState implements AutoCloseable {
         ObjectNode answer = JsonNodeFactory.instance.objectNode().put("forgotten", listed);
         warnings.forEach(answer.putArray("warnings")::add);
         return answer;
+    }
+
+    /**
+     * Writes requests to undo a replay or to erase history to every partition, behind the publications so far.
+     *
+     * @throws HttpStatusException 503 if Kafka does not acknowledge all requests; some may have been written
+     */
+    public void correct(List<CorrectionRequest> requests) throws InterruptedException {
+        try (KafkaPublicationSink sink = openSink()) {
+            for (CorrectionRequest request : requests) {
+                sink.sendToAllPartitions(
+                        Keys.forgetPrefix(),
+                        Publication.newBuilder(forgetRequest(CorrectionRequest.NO_ENTITY, /* erasesHistory= */ true))
+                                .setCorrelationData(request.encode())
+                                .build());
+            }
+            sink.flush();
+        } catch (SinkFailedException e) {
+            throw new HttpStatusException(503, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Opens a sink for one request. Such requests are rare, and a sink cannot be used again after a failure. */

@@ -28,7 +28,7 @@ public final class HistoryCorrections {
 
     private final HistoryDatabase database;
 
-    public HistoryCorrections(HistoryDatabase database) {
+    HistoryCorrections(HistoryDatabase database) {
         this.database = database;
     }
 
@@ -55,9 +55,10 @@ public final class HistoryCorrections {
                         row.getLong(6))));
     }
 
-    /** Returns whether the history has or had messages of a replay, which the trackers may not have reached yet. */
+    /** Returns whether the history has messages of a replay, which the trackers may have skipped. */
     public boolean hasRecorded(String replay) throws HistoryException {
-        Select recorded = new Select("count(*)", "replays").where("replay = ?", ReplayTable.keyOf(replay));
+        Select recorded = new Select("count(*)", "replays")
+                .where("replay = ? AND (undone IS NULL OR last_arrived > undone)", ReplayTable.keyOf(replay));
         return database.read(sql -> sql.number(recorded)) > 0;
     }
 

@@ -105,6 +105,11 @@ public final class HistoryQueries {
         return new HistoryQueries(database, readable, readable);
     }
 
+    /** Returns the list of replays and the progress of corrections in the same database. They ignore this scope. */
+    public HistoryCorrections corrections() {
+        return new HistoryCorrections(database);
+    }
+
     /** Returns queries about only those of the entities of these queries that match a pattern. */
     public HistoryQueries about(EntityPattern entities) {
         return new HistoryQueries(database, readable, EntityScope.of(scope.patternsWithin(entities)));

@@ -41,7 +41,7 @@ record MessageSegment(
         /** Replays are kept apart, so that a live segment covers few event times, and most queries can skip it. */
         REPLAYED,
 
-        /** The replayed messages that a later replay has replaced. No query reads them; see {@link ReplayedMessages}. */
+        /** The messages that a later replay has replaced. No query reads them; see {@link ReplayedMessages}. */
         REPLACED,
 
         /** The items of HTTP feeds, each reading with its first arrival. */

@@ -106,7 +106,7 @@ final class ReplayedEvents {
                 row -> row.getString(1));
     }
 
-    /** Deletes the events and visits of a replay for the entities of one task, and restores those that they replaced. */
+    /** Deletes the events and visits of a replay for the entities of one task, and restores what they replaced. */
     static void undo(Sql sql, long replay, TaskHeader task) throws SQLException {
         sql.dialect().allowLongStatements(sql);
         List<String> entities = sql

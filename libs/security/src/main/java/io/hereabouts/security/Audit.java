@@ -113,6 +113,11 @@ public final class Audit {
                 address);
     }
 
+    /** Logs a request to undo a replay or to erase a range of history. The rate limit never suppresses this line. */
+    public void correcting(String user, String address, String request) {
+        LOG.warn("correcting history request={} user={} address={}", quoted(request), quoted(user), address);
+    }
+
     /** Returns whether the rate limit allows another line. If so, first logs the number of suppressed lines. */
     private boolean mayLog(String events) {
         long omitted = claimLine();

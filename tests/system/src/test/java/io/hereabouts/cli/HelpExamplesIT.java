@@ -151,13 +151,25 @@ class HelpExamplesIT {
         run("history entities", "van/7");
         run("history series", "1 step");
         run("history events", "raised");
+        run("history replays", "readings-");
+        run("history erase", "would erase the history of 1 entity (van/7)");
+        run("history undo", "undid replay readings-5f3a9c01");
     }
 
     /** Sends fixes of today, and one of the day that an example names. */
     private void driveAVan() {
         try (MqttTestClient van = MqttTestClient.connected(mqttPort, "van")) {
             String fix = "{\"lon\": 13.4, \"lat\": 52.5, \"speed\": 61}";
-            van.publish("gps/7", AT_LEAST_ONCE, fix, "event-time", "2024-03-04T12:00:00Z", "replayed", "true");
+            van.publish(
+                    "gps/7",
+                    AT_LEAST_ONCE,
+                    fix,
+                    "event-time",
+                    "2024-03-04T12:00:00Z",
+                    "replayed",
+                    "true",
+                    "replay-id",
+                    "readings-5f3a9c01");
             van.publish("gps/7", AT_LEAST_ONCE, fix);
         }
         Http console = new Http(consolePort);

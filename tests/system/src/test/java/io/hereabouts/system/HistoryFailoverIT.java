@@ -202,7 +202,7 @@ class HistoryFailoverIT {
         assertHistoryEquals(input);
         endRetentionOfFirstGeneration();
 
-        // The tracker detects the same events again only after it has forgotten the buses.
+        // These replays replace the earlier ones, although the tracker has forgotten the buses.
         api.expect(200, "POST", "state/forget", "{'prefix': 'bus/'}");
         for (int part = 0; part < 4; part++) {
             input.part(part, 4).replay(cluster, directory);

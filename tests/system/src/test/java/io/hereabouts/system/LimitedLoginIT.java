@@ -141,6 +141,7 @@ class LimitedLoginIT {
             getTrack history/track/van%2Frival%2Fnamed?DAY
             getTrack history/track/van%2Frival%2Fnamed?format=csv&DAY
             getTrack history/track/van%2Frival%2Fnamed?format=gpx&DAY
+            listReplays history/replays
             listVisits history/visits?DAY
             listVisits history/visits?limit=1&DAY
             listVisits history/visits?geofence=depot/1&DAY

@@ -96,7 +96,7 @@ public final class ReplayedAlarmSpans {
                 track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), track.getGaps(), spans);
     }
 
-    /** Returns the track without the spans that a message displaces. It is stored only if the rule tests the message. */
+    /** Returns the track without the spans that a message displaces. Only a tested message stores it. */
     private AlarmTrack vacated(AlarmTrack track, long time) {
         List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
         return SPANS.vacate(spans, time, replay) ? withSpans(track, spans) : track;

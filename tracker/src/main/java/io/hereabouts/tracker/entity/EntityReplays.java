@@ -9,6 +9,8 @@ import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.StateBudget;
+import io.hereabouts.tracker.message.StateBudget.Part;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityReplays {
 
-    /** Limits the state if a publisher changes its id with every message. An undo misses the values of older replays. */
+    /** Limits the state if each message has another id. An undo misses the values of older replays. */
     private static final int MAX_REPLAYS = 32;
 
     /** A parked device repeats an old fix, which must not stretch the period over the days before. */
@@ -101,6 +103,8 @@ final class EntityReplays {
                 .setTripBefore(null)
                 .build());
         boolean canBeUndone = !id.equals(ReplayId.NONE);
+        ReplayedTrip trip = alarms.where().replayed().newest();
+        boolean keepsTrip = canBeUndone && alarms.budget().grow(Part.PAST, StateBudget.bytesOf(trip));
         return new AppliedReplay(
                 id,
                 time,
@@ -112,7 +116,7 @@ final class EntityReplays {
                 /* reported= */ false,
                 List.of(),
                 canBeUndone ? values.replayed().payloads() : List.of(),
-                canBeUndone ? alarms.where().replayed().newest() : null);
+                keepsTrip ? trip : null);
     }
 
     private boolean hasLeftState(AppliedReplay replay) {

@@ -34,7 +34,7 @@ public final class ReplayedTrips {
         this.trips = new ArrayList<>(stored);
     }
 
-    /** Makes room for a fix of a replay, whose time other replays may have covered; see {@link ReplayedSpans#vacate}. */
+    /** Makes room for a fix whose time other replays may have covered; see {@link ReplayedSpans#vacate}. */
     public void vacate(long time, String replay) {
         changed |= SPANS.vacate(trips, time, replay);
     }
