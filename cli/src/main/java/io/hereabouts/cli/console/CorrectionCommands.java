@@ -193,8 +193,10 @@ final class CorrectionCommands {
 
         @Override
         public Integer call() throws Exception {
-            boolean hasEntity = entity != null && !entity.isEmpty();
-            if (all == (hasEntity || selection.selects())) {
+            if ("".equals(entity) || selection.hasEmptyPrefix()) {
+                throw new InputException("the id or --prefix is empty, expected a text that selects entities");
+            }
+            if (all == (entity != null || selection.selects())) {
                 throw new InputException("either select entities by an id, --prefix, --category, --neighborhood,"
                         + " --within or --bbox, or give --all");
             }
@@ -207,7 +209,7 @@ final class CorrectionCommands {
             query.put("from", range.from().toString());
             query.put("to", range.to().toString());
             query.put("all", String.valueOf(all));
-            if (hasEntity) {
+            if (entity != null) {
                 query.put("entity", entity);
             }
             String body = Objects.requireNonNullElse(selection.descriptor(), "");

@@ -52,6 +52,10 @@ final class SelectionOptions {
         return parameters;
     }
 
+    boolean hasEmptyPrefix() {
+        return "".equals(prefix);
+    }
+
     boolean hasNeighborhood() {
         return neighborhood != null;
     }

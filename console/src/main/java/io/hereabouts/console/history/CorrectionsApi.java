@@ -135,6 +135,12 @@ final class CorrectionsApi {
 
     private Object erase(Request request) throws Exception {
         var parameters = new HistoryParameters(request.parameters(), Instant.now());
+        // A query ignores an empty condition. Here, an unset shell variable would then erase further entities.
+        for (String name : List.of("entity", "prefix", "category", "within", "bbox")) {
+            if ("".equals(request.parameters().get(name))) {
+                throw new HttpStatusException(400, name + ": is empty, expected a value that selects entities");
+            }
+        }
         TimeRange range = parameters.range();
         EntityScope readable = request.caller().history();
         boolean hasNeighborhood = hasBody(request.http());

@@ -93,6 +93,24 @@ class HistoryApiTest {
     }
 
     @Test
+    void shouldNotEraseMoreBecauseAConditionIsEmpty(@TempDir Path directory) throws Exception {
+        try (HistoryDatabase database = HistoryDatabase.embedded(directory);
+                Console console = launch(world, database)) {
+            String erase =
+                    "/api/history/erase?dryRun=true&from=2024-03-04T00:00:00Z&to=2024-03-05T00:00:00Z&prefix=van";
+            for (String empty : List.of("", "&entity=", "&category=", "&within=", "&bbox=")) {
+                var request = HttpRequest.newBuilder(console.url().resolve(erase + empty))
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build();
+
+                var response = http.send(request, HttpResponse.BodyHandlers.ofString());
+
+                assertThat(response.statusCode()).as(empty + response.body()).isEqualTo(empty.isEmpty() ? 200 : 400);
+            }
+        }
+    }
+
+    @Test
     void shouldAdviseAShorterRangeAfterTheDeadline(@TempDir Path directory) throws Exception {
         try (HistoryDatabase database = HistoryDatabase.embedded(directory, Duration.ZERO);
                 Console console = launch(world, database)) {
