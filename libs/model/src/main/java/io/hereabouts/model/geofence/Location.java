@@ -17,6 +17,9 @@ public final class Location {
     private static final double RADIUS = Constants.WGS84_a;
     private static final double ECCENTRICITY_SQUARED = Constants.WGS84_f * (2 - Constants.WGS84_f);
 
+    private static final double MEAN_RADIUS = 6_371_000;
+    private static final double MAX_CHORD_METRES = 3_000;
+
     private static final GeometryFactory FACTORY = new GeometryFactory();
 
     private final double lon;
@@ -104,6 +107,18 @@ public final class Location {
     /** Returns the geodesic distance to another location, in meters (Karney 2013). */
     public double distance(Location other) {
         return Geodesic.WGS84.Inverse(lat, lon, other.lat, other.lon, GeodesicMask.DISTANCE).s12;
+    }
+
+    /**
+     * Returns the {@link #distance} to another location, wrong by less than 1 µm. Up to 3 km, it is the arc over the
+     * chord on a sphere, which takes a few nanoseconds in place of the microseconds of a geodesic. That arc is at most
+     * 28 µm longer than the chord, and the curvature of the ellipsoid changes this excess by about 1 %.
+     */
+    public double fastDistance(Location other) {
+        double squared = chordSquared(other);
+        return squared > MAX_CHORD_METRES * MAX_CHORD_METRES
+                ? distance(other)
+                : Math.sqrt(squared) * (1 + squared / (24 * MEAN_RADIUS * MEAN_RADIUS));
     }
 
     @Override

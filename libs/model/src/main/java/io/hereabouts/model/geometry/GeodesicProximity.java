@@ -8,6 +8,7 @@ import net.sf.geographiclib.GeodesicMask;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.index.strtree.STRtree;
 
 /**
@@ -52,11 +53,19 @@ public final class GeodesicProximity {
     }
 
     /**
-     * Returns whether the other geometry is at most {@code metres} away. The two geometries must not intersect.
+     * Returns whether the other geometry is at most {@code metres} away. The two geometries must not intersect,
+     * unless the other geometry is a point on a point, line or ring.
      *
      * @throws TooComplexException if the budget is exceeded
      */
     public boolean isWithin(Geometry other, double metres, WorkBudget budget) {
+        if (other instanceof Point point
+                && !point.isEmpty()
+                && edges.size() <= FEW
+                && isCertainlyWithin(point.getX(), point.getY(), edges, metres)) {
+            budget.spend(STEPS_PER_EDGE);
+            return true;
+        }
         List<Envelope> around = NearBoxes.around(box, metres);
         for (Segment edge : Segment.of(other)) {
             budget.spend(STEPS_PER_EDGE);
@@ -76,7 +85,8 @@ public final class GeodesicProximity {
         if (edges.size() > FEW) {
             List<?> candidates = index().query(near);
             budget.spend(2L * candidates.size());
-            return isAnyWithin(other, candidates, metres, budget);
+            return isCertainlyWithin(other.lon1(), other.lat1(), candidates, metres)
+                    || isAnyWithin(other, candidates, metres, budget);
         }
         for (Segment mine : edges) {
             if (near.intersects(mine.box())
@@ -86,6 +96,39 @@ public final class GeodesicProximity {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns true if a cheap upper bound shows that a point is within the distance of some segments. A local plane
+     * suggests the nearest point of the segments. The line to that point is never shorter than the geodesic, so a bad
+     * suggestion, as near a pole, only leaves the decision to the exact test. This spares nearly every fix inside an
+     * area all geodesics.
+     */
+    private static boolean isCertainlyWithin(double lon, double lat, List<?> segments, double metres) {
+        double scale = Math.cos(Math.toRadians(lat));
+        double least = Double.POSITIVE_INFINITY;
+        double nearestLon = 0;
+        double nearestLat = 0;
+        for (Object each : segments) {
+            Segment edge = (Segment) each;
+            double share = edge.shareNearestTo(lon, lat, scale);
+            double footLon = edge.lon1() + share * (edge.lon2() - edge.lon1());
+            double footLat = edge.lat1() + share * (edge.lat2() - edge.lat1());
+            double east = (footLon - lon) * scale;
+            double squared = east * east + (footLat - lat) * (footLat - lat);
+            if (squared < least) {
+                least = squared;
+                nearestLon = footLon;
+                nearestLat = footLat;
+            }
+        }
+        return !segments.isEmpty()
+                && new Segment(lon, lat, nearestLon, nearestLat, false).length() <= metres - tolerance(metres);
+    }
+
+    /** Returns by how many meters a true distance must differ from this one, for the result to be correct. */
+    static double tolerance(double metres) {
+        return 0.001 + 1e-6 * metres;
     }
 
     /**
@@ -161,7 +204,7 @@ public final class GeodesicProximity {
     }
 
     private static boolean isFlat(Segment edge, double metres) {
-        double allowed = (0.001 + 1e-6 * metres) / 4;
+        double allowed = tolerance(metres) / 4;
         return edge.rise() <= (edge.maxAbsLatitude() > NEAR_POLE ? allowed : Math.max(MAX_RISE, allowed))
                 && edge.length() <= MAX_FLAT_LENGTH;
     }

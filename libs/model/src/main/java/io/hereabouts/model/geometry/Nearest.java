@@ -1,5 +1,7 @@
 package io.hereabouts.model.geometry;
 
+import static io.hereabouts.model.geometry.GeodesicProximity.tolerance;
+
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.neighborhood.Condition;
@@ -96,10 +98,6 @@ public record Nearest(int index, double metres) {
             }
         }
         return enough;
-    }
-
-    private static double tolerance(double metres) {
-        return 0.001 + 1e-6 * metres;
     }
 
     private static boolean isWithin(Geometry candidate, PreparedReference reference, double metres, WorkBudget budget) {

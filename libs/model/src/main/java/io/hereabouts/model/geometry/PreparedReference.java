@@ -12,6 +12,7 @@ import org.locationtech.jts.geom.Dimension;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.IntersectionMatrix;
 import org.locationtech.jts.geom.Location;
+import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.geom.Polygonal;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
 import org.locationtech.jts.operation.relateng.TopologyPredicate;
@@ -126,11 +127,17 @@ public final class PreparedReference {
         }
         return switch (related.relation()) {
             case RELATE -> matches(candidate, String.valueOf(related.pattern()), budget);
-            case DWITHIN ->
-                isRelated(candidate, Relation.INTERSECTS, budget)
-                        || proximity().isWithin(candidate, related.distance(), budget);
+            case DWITHIN -> isWithin(candidate, related.distance(), budget);
             default -> isRelated(candidate, related.relation(), budget);
         };
+    }
+
+    private boolean isWithin(Geometry candidate, double metres, WorkBudget budget) {
+        // A point meets points and lines only at the distance 0, and any distance far above the tolerance includes
+        // that.
+        boolean needsTopology = !(candidate instanceof Point) || geometry.getDimension() == Dimension.A || metres < 1;
+        return (needsTopology && isRelated(candidate, Relation.INTERSECTS, budget))
+                || proximity().isWithin(candidate, metres, budget);
     }
 
     private boolean matches(Geometry candidate, String pattern, WorkBudget budget) {

@@ -79,6 +79,18 @@ record Segment(double lon1, double lat1, double lon2, double lat2, boolean last)
         return MIN_MERIDIONAL_RADIUS * angle - (length() + other.length()) / 2 - ROUNDING;
     }
 
+    /**
+     * Returns where the segment is nearest to a point in a plane, from 0 at its start to 1 at its end.
+     *
+     * @param scale the length of a degree of longitude in that plane, in degrees of latitude
+     */
+    double shareNearestTo(double lon, double lat, double scale) {
+        double east = (lon2 - lon1) * scale;
+        double north = lat2 - lat1;
+        double squared = east * east + north * north;
+        return squared == 0 ? 0 : Math.clamp(((lon - lon1) * scale * east + (lat - lat1) * north) / squared, 0.0, 1.0);
+    }
+
     double middleLon() {
         return (lon1 + lon2) / 2;
     }

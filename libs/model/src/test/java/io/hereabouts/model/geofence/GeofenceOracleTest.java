@@ -1,11 +1,15 @@
 package io.hereabouts.model.geofence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.hereabouts.model.Seeds;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.entity.GeometryRules;
+import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.neighborhood.Quantifier;
+import io.hereabouts.model.neighborhood.Relation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicData;
@@ -55,6 +60,80 @@ class GeofenceOracleTest {
     private Location at(Location from, double metres) {
         GeodesicData to = Geodesic.WGS84.Direct(from.lat(), from.lon(), random.nextDouble(360), metres);
         return new Location(to.lon2, to.lat2);
+    }
+
+    @Test
+    void shouldMeasureFastDistancesAsGeodesics() {
+        for (int i = 0; i < 20_000; i++) {
+            Location from = anywhere();
+            Location to =
+                    at(from, i % 2 == 0 ? random.nextDouble(2_900, 3_100) : Math.pow(10, random.nextDouble(-3, 7)));
+
+            assertThat(from.fastDistance(to)).as("%s to %s", from, to).isCloseTo(from.distance(to), within(1e-6));
+        }
+    }
+
+    @Test
+    void shouldDecideMovingStagesAroundPointsAsGeodesicsDo() {
+        for (int i = 0; i < 1_000; i++) {
+            double metres = Math.pow(10, random.nextDouble(-1, 7));
+            Location first = anywhere();
+            // With many points, the reference has an index.
+            List<Location> centers = Stream.iterate(first, _ -> at(first, random.nextDouble(metres)))
+                    .limit(i % 4 == 0 ? 20 : 1)
+                    .toList();
+            Area stage = stageAround(
+                    FACTORY.buildGeometry(centers.stream().map(Location::point).toList()), metres);
+            double beside = 0.002 + 2e-6 * metres;
+            for (double away :
+                    List.of(0.0, metres - beside, metres + beside, 0.99 * metres, 1.5 * metres, metres / 2)) {
+                Location fix = at(first, away);
+                double least = centers.stream().mapToDouble(fix::distance).min().orElseThrow();
+
+                assertThat(stage.covers(fix))
+                        .as("%s, %s m from %s", fix, metres, centers)
+                        .isEqualTo(least <= metres);
+            }
+        }
+    }
+
+    @Test
+    void shouldDecideMovingStagesAroundLinesAsGeodesicsDo() {
+        for (int i = 0; i < 1_000; i++) {
+            // A meridian is a geodesic, so a geodesic that leaves it at a right angle is the shortest way to it.
+            Location south = anywhere();
+            double start = Math.min(south.lat(), 89.99);
+            double degrees = Math.min(90 - start, Math.pow(10, random.nextDouble(-3, 1)));
+            int segments = i % 2 == 0 ? 1 : 20;
+            Coordinate[] line = IntStream.rangeClosed(0, segments)
+                    .mapToObj(each -> new Coordinate(south.lon(), Math.min(90, start + degrees * each / segments)))
+                    .toArray(Coordinate[]::new);
+            double metres = Math.pow(10, random.nextDouble(-1, 5));
+            Area stage = stageAround(FACTORY.createLineString(line), metres);
+            double beside = 0.002 + 2e-6 * metres;
+            for (double away :
+                    List.of(0.0, metres - beside, metres + beside, 0.99 * metres, 1.5 * metres, metres / 2)) {
+                GeodesicData to = Geodesic.WGS84.Direct(start + random.nextDouble(degrees), south.lon(), 90, away);
+                Location fix = new Location(to.lon2, to.lat2);
+
+                assertThat(stage.covers(fix))
+                        .as("%s, %s m from %s", fix, metres, south)
+                        .isEqualTo(away <= metres);
+            }
+        }
+    }
+
+    @Test
+    void shouldComputeNoGeodesicFarInsideAMovingStage() {
+        Location center = new Location(13.4, 52.5);
+
+        assertThat(stageAround(center.point(), 5_000)
+                        .covers(at(center, 4_900), WorkBudget.UNLIMITED.limitedTo(100, "too much work")))
+                .isTrue();
+    }
+
+    private static Area stageAround(Geometry reference, double metres) {
+        return new StageArea(new Condition.Related(Relation.DWITHIN, metres, null), Quantifier.ANY, List.of(reference));
     }
 
     /** Returns a random circle or polygon with a hole. Sizes range from 1 m to the whole Earth. */
