@@ -37,6 +37,11 @@ final class MaxSpeeds {
         return new MaxSpeeds(areDefault ? List.of() : speeds);
     }
 
+    /** Returns whether every topic name has the default rule. */
+    boolean areDefault() {
+        return slowestFirst.isEmpty();
+    }
+
     /** Returns a rule by which every fix is a jump that is one by the rule of its topic name. */
     StrayRule slowest() {
         double lowest = slowestFirst.isEmpty()

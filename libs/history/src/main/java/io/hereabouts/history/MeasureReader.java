@@ -1,8 +1,7 @@
 package io.hereabouts.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.hereabouts.schemas.expression.ContentFilter;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -29,11 +28,16 @@ final class MeasureReader {
         return field == null ? 1 : JsonPayloads.numberOf(json, field).orElse(0);
     }
 
+    /** Supplies a message to a filter, so that its columns are read only if there is a filter. */
+    interface FilterInput {
+        ContentFilter.Input read() throws SQLException;
+    }
+
     /** Tests the filter on a message that has a value. */
-    boolean passes(String entity, String topic, String json) {
+    boolean passes(FilterInput input) throws SQLException {
         ContentFilter filter = measure.filter();
         if (filter != null) {
-            var message = new ContentFilter.Input(topic, entity, List.of(), UTF_8.encode(json));
+            ContentFilter.Input message = input.read();
             if (message.test(filter) != ContentFilter.Verdict.TRUE) {
                 lastRejected = message;
                 return false;

@@ -131,9 +131,10 @@ final class Odometer {
         for (int i = 1; i < fixes.size(); i++) {
             Point fix = fixes.get(i);
             double leg = 0;
-            if (place.isLeftBy(fixes.subList(i, Math.min(fixes.size(), i + FIXES_TO_LEAVE)))) {
-                leg = new Location(place.first.lon(), place.first.lat()).distance(new Location(fix.lon(), fix.lat()));
-                place = new Place(fix);
+            if (place.isLeftAt(fixes, i)) {
+                Place next = new Place(fix);
+                leg = place.first.fastDistance(next.first);
+                place = next;
             } else {
                 place.add(fix);
             }
@@ -147,26 +148,33 @@ final class Odometer {
     /** Consecutive fixes that differ only by jitter, and their mean. */
     private static final class Place {
 
-        private final Point first;
+        private final Location first;
         private double lon;
         private double lat;
         private int count = 1;
 
         Place(Point first) {
-            this.first = first;
+            this.first = new Location(first.lon(), first.lat());
             this.lon = first.lon();
             this.lat = first.lat();
         }
 
         void add(Point fix) {
             count++;
-            lon += Math.IEEEremainder(fix.lon() - lon, 360) / count;
+            lon += degreesEast(lon, fix) / count;
             lat += (fix.lat() - lat) / count;
         }
 
-        boolean isLeftBy(List<Point> next) {
-            return metres(lon, lat, next.get(0)) > CERTAIN_METRES
-                    || next.stream().allMatch(fix -> metres(lon, lat, fix) > JITTER_METRES);
+        boolean isLeftAt(List<Point> fixes, int index) {
+            double away = metres(lon, lat, fixes.get(index));
+            if (away > CERTAIN_METRES) {
+                return true;
+            }
+            int end = Math.min(fixes.size(), index + FIXES_TO_LEAVE);
+            for (int i = index + 1; i < end && away > JITTER_METRES; i++) {
+                away = metres(lon, lat, fixes.get(i));
+            }
+            return away > JITTER_METRES;
         }
     }
 
@@ -182,9 +190,15 @@ final class Odometer {
         return metres(a.lon(), a.lat(), b);
     }
 
+    /** Returns the difference of two longitudes, the short way around the Earth. */
+    private static double degreesEast(double lon, Point to) {
+        double degrees = to.lon() - lon;
+        return degrees - 360 * Math.rint(degrees / 360);
+    }
+
     /** Returns a planar estimate of a distance, which suffices for a comparison with a threshold. */
     private static double metres(double lon, double lat, Point to) {
-        double east = Math.IEEEremainder(to.lon() - lon, 360) * Math.cos(Math.toRadians((lat + to.lat()) / 2));
+        double east = degreesEast(lon, to) * Math.cos(Math.toRadians((lat + to.lat()) / 2));
         double north = to.lat() - lat;
         return METRES_PER_DEGREE * Math.sqrt(east * east + north * north);
     }

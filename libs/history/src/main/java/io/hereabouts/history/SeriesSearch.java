@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -18,6 +19,7 @@ import io.hereabouts.model.event.StrayRule;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -67,8 +69,13 @@ final class SeriesSearch {
     private static final long FIRST_WINDOW_MILLIS = 60_000;
     private static final int WINDOW_GROWTH = 4;
 
-    private static final String COLUMNS = "entity, topic, " + HistoryQueries.bounded("payload") + ", "
-            + HistoryQueries.bounded("raw_payload") + ", kafka_offset, replayed, arrived";
+    private static final String PAYLOADS =
+            HistoryQueries.bounded("payload") + ", " + HistoryQueries.bounded("raw_payload");
+
+    private static final String COLUMNS = "entity, topic, " + PAYLOADS + ", kafka_offset, replayed, arrived";
+
+    /** The columns of samples without a filter, which need only payloads. */
+    private static final String SAMPLE_COLUMNS = "NULL, NULL, " + PAYLOADS;
 
     /** The columns of a distance without a filter, which needs no payloads. */
     private static final String FIX_COLUMNS = "entity, topic, NULL, NULL, kafka_offset, replayed, arrived";
@@ -210,10 +217,10 @@ final class SeriesSearch {
     }
 
     private void addSamples(StepTotals totals) throws SQLException {
-        messages.scan(sql, scope, segments, COLUMNS, row -> {
+        messages.scan(sql, scope, segments, measure.filter() == null ? SAMPLE_COLUMNS : COLUMNS, row -> {
             String json = jsonOf(row);
             OptionalDouble value = json == null ? OptionalDouble.empty() : reader.valueOf(json);
-            if (json != null && value.isPresent() && reader.passes(row.getString(5), row.getString(6), json)) {
+            if (json != null && value.isPresent() && reader.passes(() -> filterInput(row, json))) {
                 double weight = reader.weightOf(json);
                 if (weight > 0) {
                     totals.addSample(sql.time(row, 1).toEpochMilli(), value.getAsDouble(), weight);
@@ -224,8 +231,13 @@ final class SeriesSearch {
     }
 
     private static @Nullable String jsonOf(ResultSet row) throws SQLException {
-        byte[] raw = row.getBytes(8);
-        return raw == null ? row.getString(7) : JsonPayloads.anyTextOf(raw);
+        String json = Sql.text(row, 7);
+        byte[] raw = json == null ? row.getBytes(8) : null;
+        return raw == null ? json : JsonPayloads.anyTextOf(raw);
+    }
+
+    private static ContentFilter.Input filterInput(ResultSet row, String json) throws SQLException {
+        return new ContentFilter.Input(row.getString(6), row.getString(5), List.of(), UTF_8.encode(json));
     }
 
     /** Returns the selected entities. Those of an area may have entered it before the range. */
@@ -343,7 +355,7 @@ final class SeriesSearch {
                 throw new TooComplexException("a " + kind + " may have at most " + MAX_POINTS
                         + " values of one entity; choose a shorter range" + orSamples());
             }
-            String entity = row.getString(5);
+            String entity = requireNonNull(Sql.text(row, 5));
             read.put(entity, point);
             if (point.isItem()) {
                 feedEntities.add(entity);
@@ -392,20 +404,22 @@ final class SeriesSearch {
      * the filter stays in the track with the value 0, so that the fixes before and after it are not joined.
      */
     private @Nullable Point fixOf(ResultSet row, MeasureReader values) throws SQLException {
-        String topic = requireNonNull(row.getString(6));
+        double lon = row.getDouble(2);
+        double lat = row.getDouble(3);
         TopicFilter filter = messages.topic();
-        if (row.getObject(2) == null || (filter != null && !filter.matches(topic))) {
+        // JDBC reads a missing location as 0° 0°, which is no fix either.
+        if ((lon == 0 && lat == 0) || (filter != null && !filter.matches(row.getString(6)))) {
             return null;
         }
-        Location location = new Location(row.getDouble(2), row.getDouble(3));
         // A filter cannot judge a row without a payload, so that row must not interrupt the track.
-        if (location.isNoFix() || (measure.filter() != null && row.getString(7) == null && row.getBytes(8) == null)) {
+        if (measure.filter() != null && row.getString(7) == null && row.getBytes(8) == null) {
             return null;
         }
         Area area = messages.area();
-        boolean counts = (area == null || area.covers(location))
-                && values.passes(row.getString(5), topic, requireNonNullElse(jsonOf(row), ""));
-        return point(row, counts ? 1 : 0, null, speeds.ruleFor(topic));
+        boolean counts = (area == null || area.covers(new Location(lon, lat)))
+                && values.passes(() -> filterInput(row, requireNonNullElse(jsonOf(row), "")));
+        StrayRule rule = speeds.areDefault() ? StrayRule.DEFAULT : speeds.ruleFor(row.getString(6));
+        return point(row, counts ? 1 : 0, null, lon, lat, rule);
     }
 
     /** Returns the effect of a message on its entity's value, or null if the message leaves the value as it is. */
@@ -433,7 +447,7 @@ final class SeriesSearch {
         String json = jsonOf(row);
         OptionalDouble value = json == null ? OptionalDouble.empty() : values.valueOf(json);
         if (json != null && value.isPresent()) {
-            if (values.passes(row.getString(5), topic, json)) {
+            if (values.passes(() -> filterInput(row, json))) {
                 return point(row, value.getAsDouble(), topic);
             }
             return kind == SeriesKind.LEVEL ? point(row, Double.NaN, null) : null;
@@ -458,10 +472,12 @@ final class SeriesSearch {
     }
 
     private Point point(ResultSet row, double value, @Nullable String topic) throws SQLException {
-        return point(row, value, topic, StrayRule.OFF);
+        return point(row, value, topic, 0, 0, StrayRule.OFF);
     }
 
-    private Point point(ResultSet row, double value, @Nullable String topic, StrayRule strayRule) throws SQLException {
+    private Point point(
+            ResultSet row, double value, @Nullable String topic, double lon, double lat, StrayRule strayRule)
+            throws SQLException {
         // Sharing the topic names keeps a point small.
         String shared = topic == null ? null : share(topic);
         return new Point(
@@ -472,8 +488,8 @@ final class SeriesSearch {
                 row.getBoolean(MessageSelection.IS_ITEM),
                 value,
                 shared,
-                row.getDouble(2),
-                row.getDouble(3),
+                lon,
+                lat,
                 strayRule);
     }
 

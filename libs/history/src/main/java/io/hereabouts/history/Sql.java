@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import java.sql.Connection;
@@ -95,6 +96,12 @@ record Sql(Connection connection, Dialect dialect, BooleanSupplier isOverdue) {
                 } while (rows.next() && visitor.visit(rows));
             }
         }
+    }
+
+    /** Reads a column of the type text. The driver of SQLite is much faster for bytes than for a string. */
+    static @Nullable String text(ResultSet row, int column) throws SQLException {
+        byte[] bytes = row.getBytes(column);
+        return bytes == null ? null : new String(bytes, UTF_8);
     }
 
     Instant time(ResultSet row, int column) throws SQLException {

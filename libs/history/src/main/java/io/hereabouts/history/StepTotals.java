@@ -19,6 +19,9 @@ final class StepTotals {
     private final long to;
     private final NavigableMap<Long, Totals> byStart = new TreeMap<>();
 
+    /** The step of the previous value, which is most often that of the next value too. */
+    private Totals current = new Totals(0, 0);
+
     StepTotals(Steps steps, TimeRange range) {
         this.steps = steps;
         this.from = range.from().toEpochMilli();
@@ -53,13 +56,20 @@ final class StepTotals {
     }
 
     private Totals at(long time) {
+        if (time < current.start || time >= current.end) {
+            current = find(time);
+        }
+        return current;
+    }
+
+    private Totals find(long time) {
         Map.Entry<Long, Totals> known = byStart.floorEntry(time);
         if (known != null && time < known.getValue().end) {
             return known.getValue();
         }
         Instant start = steps.startOf(Instant.ofEpochMilli(time));
         return byStart.computeIfAbsent(
-                start.toEpochMilli(), key -> new Totals(steps.endOf(start).toEpochMilli()));
+                start.toEpochMilli(), key -> new Totals(key, steps.endOf(start).toEpochMilli()));
     }
 
     List<Series.Step> toSteps(SeriesKind kind) {
@@ -71,12 +81,14 @@ final class StepTotals {
     /** The sums of one step. {@link DoubleSummaryStatistics} compensates for the rounding errors of long sums. */
     private static final class Totals {
 
+        private final long start;
         private final long end;
         private final DoubleSummaryStatistics values = new DoubleSummaryStatistics();
         private final DoubleSummaryStatistics weights = new DoubleSummaryStatistics();
         private final DoubleSummaryStatistics products = new DoubleSummaryStatistics();
 
-        Totals(long end) {
+        Totals(long start, long end) {
+            this.start = start;
             this.end = end;
         }
 

@@ -104,7 +104,9 @@ final class StrayFixes {
                     && fixes.get(start).strayRule().isStray(before, fix, positionOf(fixes.get(end)))
                     && fixes.get(end).arrived() - fixes.get(start).arrived() < StrayRule.waitMillis(before, fix);
             if (!isStray) {
-                kept.addAll(fixes.subList(start, end));
+                for (int i = start; i < end; i++) {
+                    kept.add(fixes.get(i));
+                }
                 before = fix;
             }
         }
