@@ -3,6 +3,8 @@ package io.hereabouts.perf.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.geofence.Circle;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.avro.LonLat;
@@ -80,6 +82,12 @@ record FleetFixes(int rows, int vans, long seed, long end) {
                     random.nextInt(90),
                     random.nextInt(1_000) / 10.0);
         });
+    }
+
+    /** Counts the fixes in a circle by their exact geodesics. */
+    long countIn(Circle circle) {
+        return fixes().filter(fix -> circle.center().distance(new Location(fix.lon, fix.lat)) <= circle.metres())
+                .count();
     }
 
     /** Writes the CSV file that {@link #MAPPING} reads. */

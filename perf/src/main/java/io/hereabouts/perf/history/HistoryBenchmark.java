@@ -1,6 +1,8 @@
 package io.hereabouts.perf.history;
 
 import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Recorder;
 import io.hereabouts.history.RecorderConfig;
 import io.hereabouts.perf.harness.Benchmark;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Option;
             "A recorder with the default settings copies the fixes of a fleet from Kafka to SQLite: live fixes, fixes"
                     + " that parked vans repeat, and a replayed CSV file. The baseline is sqlite3, which imports the"
                     + " same rows into a table with an index.",
+            "Then it queries the live fixes: the speeds in a neighborhood by hour, also with sqlite3, and the distance.",
             "Needs sqlite3 and GNU time."
         },
         footer = "hereabouts perf history --rows 100000")
@@ -93,15 +96,18 @@ public final class HistoryBenchmark extends Benchmark {
                 add("replay command", replay(log, kafka, replayed));
                 add("replayed", record(replayed, directory.resolve("other")));
             }
+            long samples = query(fleet, history, baseline);
             cpu.keySet().forEach(step -> result.figure(cpuOf(step)));
             for (String step : List.of("live", "parked", "replayed")) {
                 result.figure(Measurement.ratio("CPU time, " + step + " ÷ sqlite3", cpuOf(step), cpuOf("sqlite3")));
             }
-            result.figure(bytesOfARow("live", history.resolve("history.db")))
+            result.figure(Measurement.ratio("CPU time, series ÷ sqlite3", cpuOf("series"), cpuOf("sqlite3 series")))
+                    .invariant("series: samples", fleet.countIn(FleetQueries.CITY), samples)
+                    .figure(bytesOfARow("live", history.resolve("history.db")))
                     .figure(bytesOfARow("sqlite3", baseline))
                     .invariant("live: rows stored", rows, countRows(history.resolve("history.db")))
                     .invariant("replayed: rows stored", rows, countRows(directory.resolve("other/history.db")));
-        } catch (IOException | InvalidSettingsException | ExecutionException | TimeoutException e) {
+        } catch (IOException | HistoryException | InvalidSettingsException | ExecutionException | TimeoutException e) {
             throw new MeasurementException("cannot measure the history", e);
         }
     }
@@ -136,6 +142,30 @@ public final class HistoryBenchmark extends Benchmark {
             }
         }
         return cpuSeconds() - before;
+    }
+
+    /** Measures the queries, and returns the number of samples in the series. */
+    private long query(FleetFixes fleet, Path history, Path baseline)
+            throws IOException, HistoryException, MeasurementException {
+        try (HistoryDatabase database = HistoryDatabase.embedded(history, TIMEOUT)) {
+            FleetQueries queries = new FleetQueries(new HistoryQueries(database), fleet);
+            // These runs warm up the JIT compiler.
+            long samples = queries.hourlySpeeds();
+            var _ = queries.hourlyDistances();
+            for (int round = 0; round < rounds; round++) {
+                add(
+                        "sqlite3 series",
+                        sqlite(baseline, FleetQueries.HOURLY_SPEEDS_IN_SQL).cpuSeconds());
+                double start = cpuSeconds();
+                samples = queries.hourlySpeeds();
+                double between = cpuSeconds();
+                var _ = queries.hourlyDistances();
+                double end = cpuSeconds();
+                add("series", between - start);
+                add("distance", end - between);
+            }
+            return samples;
+        }
     }
 
     private static double cpuSeconds() {
