@@ -46,6 +46,9 @@ public final class FileAnswers {
     /** Jetty aborts the connection for this status. */
     private static final int ABORT = -1;
 
+    /** Ends a whole file on request, for a client whose proxy takes an aborted connection for the end of the body. */
+    private static final int END_MARK = 4;
+
     public interface Format {
         Export begin(Writer out) throws IOException;
     }
@@ -84,6 +87,9 @@ public final class FileAnswers {
             Writer out = new BufferedWriter(new OutputStreamWriter(bytes, UTF_8), BUFFER_BYTES);
             try {
                 export.begin(out).writeAll(first, after -> patiently(rest, after), (_, _) -> out.flush());
+                if ("true".equals(http.header("End-Mark"))) {
+                    out.write(END_MARK);
+                }
                 out.close();
             } catch (Exception | OutOfMemoryError e) {
                 abort(http, out, e);

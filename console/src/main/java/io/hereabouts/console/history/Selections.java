@@ -3,14 +3,13 @@ package io.hereabouts.console.history;
 import com.google.common.collect.Maps;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.EntitySelection;
+import io.hereabouts.console.state.SelectionBody;
 import io.hereabouts.console.state.SelectionParser;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
 import io.hereabouts.world.PositionSource;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads which entities a request for history is about: from the parameters that {@code /api/state} has too, from the
- * parameter {@code entity}, and from the neighborhood in the body of a POST. Thread-safe.
+ * parameter {@code entity}, and from the neighborhood or the ids in the body of a POST. Thread-safe.
  */
 record Selections(WorldModel world, DescriptorLimits limits) {
 
@@ -70,13 +69,9 @@ record Selections(WorldModel world, DescriptorLimits limits) {
         if (given.containsKey("category") && !caller.may(Permission.READ_STATE)) {
             caller.require(Permission.READ_WORLD);
         }
-        NeighborhoodDescriptor descriptor = null;
-        if (hasDescriptor) {
-            caller.require(Permission.READ_WORLD);
-            descriptor = new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        }
+        SelectionBody body = hasDescriptor ? SelectionBody.of(request, limits) : SelectionBody.NONE;
         SelectionParser parser = new SelectionParser(given, caller, world, NO_POSITIONS);
-        EntitySelection selection = parser.parse(descriptor);
+        EntitySelection selection = parser.parse(body);
         EntityPattern prefix = new EntityPattern(Request.mqttString("prefix", selection.prefix()), /* prefix= */ true);
         return new SelectedEntities(parser, selection, entity, history.about(prefix), range);
     }

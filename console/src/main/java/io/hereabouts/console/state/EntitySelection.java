@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The entities that a query of the state or of the history is about. An entity must meet all conditions, and a null
  * condition accepts every entity. Not thread-safe.
  *
- * @param members the sorted ids of the entities in a neighborhood
+ * @param members the sorted ids of the entities in a neighborhood or a list
  * @param prefix the text that the entity id must begin with
  */
 public record EntitySelection(

@@ -6,7 +6,6 @@ import io.hereabouts.history.SnapshotSelection;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.schemas.expression.ContentFilter;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the parameters of one request to {@code /api/state}. An invalid parameter causes an
@@ -55,13 +53,12 @@ public final class QueryParser {
     /**
      * Parses the parameters into a query.
      *
-     * @param descriptor the neighborhood to search in, if any; the caller must already have been authorized for it
+     * @param body the caller must already have been authorized for its neighborhood
      * @param now the time from which {@code max-age} is measured
      * @throws HttpStatusException 400 for an invalid parameter; 401 or 403 if a parameter needs the permission
      *     {@code read-world} and the caller lacks it, or follows an entity that the caller may not read
      */
-    public StateQuery parse(@Nullable NeighborhoodDescriptor descriptor, Instant now)
-            throws UnresolvableException, WorldUnavailableException {
+    public StateQuery parse(SelectionBody body, Instant now) throws UnresolvableException, WorldUnavailableException {
         Location origin = entities.origin();
         Cursor after = entities.read("after", Cursor::parse).orElse(Cursor.START);
         int limit = entities.read("limit", text -> integer(text, 1, MAX_LIMIT)).orElse(DEFAULT_LIMIT);
@@ -71,10 +68,7 @@ public final class QueryParser {
         StateConditions.Filter filter = entities.read("filter", this::filter).orElse(null);
 
         return new StateQuery(
-                new StateConditions(entities.parse(descriptor), inside, notBefore, status, filter),
-                origin,
-                after,
-                limit);
+                new StateConditions(entities.parse(body), inside, notBefore, status, filter), origin, after, limit);
     }
 
     /** Returns the part of the history that the query needs at a past time. */

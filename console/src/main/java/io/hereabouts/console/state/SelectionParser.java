@@ -68,12 +68,11 @@ public final class SelectionParser {
     /**
      * Parses {@code prefix}, {@code category}, {@code bbox} and {@code within}.
      *
-     * @param descriptor the neighborhood to search in, if any; the caller must already have been authorized for it
+     * @param body the caller must already have been authorized for its neighborhood
      * @throws HttpStatusException 400 for an invalid parameter; 401 or 403 if a parameter needs the permission
      *     {@code read-world} and the caller lacks it, or follows an entity that the caller may not read
      */
-    public EntitySelection parse(@Nullable NeighborhoodDescriptor descriptor)
-            throws UnresolvableException, WorldUnavailableException {
+    public EntitySelection parse(SelectionBody body) throws UnresolvableException, WorldUnavailableException {
         Category category = read("category", Category::of).orElse(null);
         List<SearchArea> areas = new ArrayList<>();
         read("bbox", SelectionParser::boundingBox).map(SearchArea::of).ifPresent(areas::add);
@@ -84,7 +83,8 @@ public final class SelectionParser {
             areas.add(SearchArea.of(area(within.get())));
         }
 
-        List<EntityId> members = null;
+        List<EntityId> members = body.ids();
+        NeighborhoodDescriptor descriptor = body.descriptor();
         if (descriptor != null) {
             Resolution resolution = world.resolve(descriptor, UnknownReferences.REFUSE, positions);
             resolution.positionWarning().ifPresent(positionWarnings::add);

@@ -8,7 +8,6 @@ import io.hereabouts.model.entity.EntityPattern;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
-import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -74,11 +72,13 @@ public final class StateApi {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HandlerType.GET, "/api/state", Permission.READ_STATE, request -> search(request, false));
-        routes.add(HandlerType.POST, "/api/state", Permission.READ_STATE, request -> {
-            request.caller().require(Permission.READ_WORLD);
-            return search(request, true);
-        });
+        routes.add(
+                HandlerType.GET, "/api/state", Permission.READ_STATE, request -> search(request, SelectionBody.NONE));
+        routes.add(
+                HandlerType.POST,
+                "/api/state",
+                Permission.READ_STATE,
+                request -> search(request, SelectionBody.of(request, limits)));
         routes.add(HandlerType.GET, "/api/state/<id>", Permission.READ_STATE, past.limited(lookups, this::feature));
         routes.add(
                 HandlerType.DELETE,
@@ -88,19 +88,18 @@ public final class StateApi {
         routes.add(HandlerType.POST, "/api/state/forget", Permission.ADMINISTER, this::forget);
     }
 
-    private @Nullable Object search(Request request, boolean hasDescriptor) throws Exception {
+    private @Nullable Object search(Request request, SelectionBody body) throws Exception {
         if (!StateFiles.isAskedFor(request)) {
-            return past.limited(searches, permitted -> page(permitted, permitted.parameters(), hasDescriptor))
+            return past.limited(searches, permitted -> page(permitted, permitted.parameters(), body))
                     .answer(request);
         }
         Shares permits = past.permitsFor(request, searches);
         files.send(
-                request,
-                parameters -> permits.call(request.caller().owner(), () -> page(request, parameters, hasDescriptor)));
+                request, parameters -> permits.call(request.caller().owner(), () -> page(request, parameters, body)));
         return null;
     }
 
-    private JsonNode page(Request request, Map<String, String> parameters, boolean hasDescriptor) throws Exception {
+    private JsonNode page(Request request, Map<String, String> parameters, SelectionBody body) throws Exception {
         Caller caller = request.caller();
         Optional<Instant> at = PastStates.timeOf(request);
         QueryParser parser = new QueryParser(
@@ -108,11 +107,7 @@ public final class StateApi {
                 caller,
                 world,
                 at.map(time -> past.positions(caller, time)).orElse(positions));
-        StateQuery query = parser.parse(
-                hasDescriptor
-                        ? new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES))
-                        : null,
-                at.orElseGet(Instant::now));
+        StateQuery query = parser.parse(body, at.orElseGet(Instant::now));
         StateView view = at.isPresent() ? past.view(caller, parser.selectionAt(at.get())) : state.view(caller);
         return view.search(parser, query);
     }
@@ -134,7 +129,10 @@ public final class StateApi {
         Forget body = request.body(Forget.class);
         String prefix = body.prefix();
         if (prefix == null) {
-            return forget(request, ids(Request.required("entities or prefix", body.entities())), body.history());
+            return forget(
+                    request,
+                    SelectionBody.ids(Request.required("entities or prefix", body.entities())),
+                    body.history());
         }
         if (body.entities() != null) {
             throw new HttpStatusException(400, "give either entities or prefix");
@@ -161,17 +159,5 @@ public final class StateApi {
 
     private static EntityId id(Request request) {
         return Request.parsed("id", () -> EntityId.of(request.http().pathParam("id")));
-    }
-
-    private static List<EntityId> ids(List<@Nullable String> given) {
-        if (given.size() > QueryParser.MAX_LIMIT) {
-            throw new HttpStatusException(
-                    400, "entities: has " + given.size() + " ids, the limit is " + QueryParser.MAX_LIMIT);
-        }
-        return Request.parsed(
-                "entities",
-                () -> given.stream()
-                        .map(id -> EntityId.of(Objects.requireNonNullElse(id, "")))
-                        .toList());
     }
 }

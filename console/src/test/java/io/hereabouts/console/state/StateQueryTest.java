@@ -424,7 +424,7 @@ class StateQueryTest {
 
     private List<String> warnings(String parameter, String value) throws Exception {
         QueryParser parser = new QueryParser(Map.of(parameter, value), READER, world, positions);
-        StateQuery query = parser.parse(null, NOW);
+        StateQuery query = parser.parse(SelectionBody.NONE, NOW);
         return parser.warnings(query, query.run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED));
     }
 
@@ -514,6 +514,6 @@ class StateQueryTest {
         Map<String, String> parameters = Stream.of(query.split("&", -1))
                 .map(each -> each.split("=", 2))
                 .collect(Collectors.toMap(each -> each[0], each -> each[1]));
-        return new QueryParser(parameters, READER, world, positions).parse(descriptor, NOW);
+        return new QueryParser(parameters, READER, world, positions).parse(new SelectionBody(descriptor, null), NOW);
     }
 }

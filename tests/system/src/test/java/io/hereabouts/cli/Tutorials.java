@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.system.Browser;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.openqa.selenium.Keys;
 
 /**
@@ -56,6 +57,7 @@ final class Tutorials implements AutoCloseable {
 
         reader.followUntil("## 7. Play the morning");
         playTheMorning();
+        downloadTheReadings();
         assertNoErrors();
     }
 
@@ -162,6 +164,20 @@ final class Tutorials implements AutoCloseable {
         browser.sees("#legend", "All", "52");
         browser.slide(Keys.END + Keys.ARROW_LEFT.toString().repeat(2), Keys.SPACE);
         browser.sees("#timeline .caption", "4 Mar 2024, 23:00:00");
+    }
+
+    private void downloadTheReadings() throws IOException {
+        browser.downloadTo(checkout);
+        browser.press("nav", "Subscribe");
+        browser.press("aside .history", "Download a table");
+        browser.photograph("city-8");
+        browser.press(".tables", "Download CSV");
+        List<String> table = browser.downloaded(checkout.resolve("neighborhood-readings-2024-03-04.csv"));
+        assertThat(table).hasSize(1 + 96);
+        assertThat(table.get(0)).startsWith("entity,entityName,time").contains("vehicles", "speed");
+        assertThat(table.get(1))
+                .startsWith("sensor/101,Market Street west,2024-03-04 00:00:00,")
+                .contains(",51,52");
     }
 
     private void acceptDevice() {

@@ -383,6 +383,18 @@ public final class Browser implements AutoCloseable {
                 .isEmpty());
     }
 
+    /** Makes the browser save its downloads in a directory. */
+    public void downloadTo(Path directory) {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+    }
+
+    /** Waits until a download is complete, and returns its lines without the byte order mark. */
+    public List<String> downloaded(Path file) throws IOException {
+        eventually(() -> assertThat(file).isNotEmptyFile());
+        return Files.readString(file).replace("\uFEFF", "").lines().toList();
+    }
+
     /** Saves the page as {@code target/screenshots/WIDTH/NAME.png}, once the map has drawn its tiles. */
     public void photograph(String name) throws IOException {
         evaluate("""

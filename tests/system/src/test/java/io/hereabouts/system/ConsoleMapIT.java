@@ -2,6 +2,7 @@ package io.hereabouts.system;
 
 import static io.hereabouts.system.ConsoleStack.MARKUP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -344,6 +345,95 @@ class ConsoleMapIT {
 
         browser.press("#inspector", "×");
         browser.eventually(() -> assertThat(browser.evaluate("location.hash")).doesNotContain("follow"));
+    }
+
+    @Test
+    void shouldDownloadTablesOfASelectionAndSaveNoCutFile(@TempDir Path downloads) throws Exception {
+        fix("truck/1", 0.02, 0.02, "{\"speed\": 40}");
+        fix("truck/1", 0.02, 0.03, "{\"speed\": 60}");
+        fix("truck/2", 0.03, 0.02, "{\"speed\": 7}");
+        fix("bike/1", 0.03, 0.03, "{\"speed\": 12}");
+        browser.eventually(() -> assertThat(stack.api
+                        .expect(
+                                200,
+                                "POST",
+                                "history/messages?from=2000-01-01T00:00:00Z",
+                                "{'entities': ['truck/1', 'truck/2']}")
+                        .path("messages"))
+                .hasSize(3));
+        stack.api.expect(400, "POST", "history/messages", "{'entities': []}");
+        // This zone has no daylight saving time, and its days begin at no full hour of another zone.
+        ZoneId zone = ZoneId.of("Pacific/Marquesas");
+        LocalDate day = LocalDate.ofInstant(lastFix, zone);
+        browser.setTimeZone(zone.getId());
+        browser.downloadTo(downloads);
+        try {
+            open("view=now");
+            browser.sees("#now-list", "truck/1", "truck/2", "bike/1");
+            browser.type("#now-search", "truck");
+            browser.sees("#now-count", "2 of 3");
+            browser.press("#now", "Download a table");
+
+            Fault cut = faults.cut("POST /api/history/messages");
+            browser.press(".tables", "Download CSV");
+            browser.sees(".download", "The download broke off", "No file was saved");
+            browser.photograph("download-cut");
+            browser.press(".download", "Close");
+            cut.end();
+
+            Fault stalled = faults.stall("POST /api/history/messages");
+            browser.press(".tables", "Download CSV");
+            stalled.awaitHit();
+            browser.press(".download", "Cancel");
+            stalled.end();
+
+            Fault slow = faults.stall("POST /api/history/days");
+            browser.press(".tables", "Daily sheet");
+            browser.press(".tables", "Download CSV");
+            slow.awaitHit();
+            browser.skipWaiting(Duration.ofMinutes(5));
+            browser.evaluate("""
+                    void new MutationObserver((changes) => changes.forEach(({ addedNodes }) =>
+                        addedNodes.forEach((node) => (window.shown += node.textContent))
+                    )).observe(document.querySelector('.download'), { childList: true, subtree: true })""");
+            slow.end();
+            browser.eventually(
+                    () -> assertThat(browser.evaluate("String(window.shown)")).contains("1 kB received"));
+            assertThat(browser.downloaded(downloads.resolve("truck-daily-sheet-" + day + ".csv")))
+                    .satisfiesExactly(
+                            headings -> assertThat(headings).contains("distance", "firstFix (Pacific/Marquesas)"),
+                            row -> assertThat(row).startsWith("truck/1,," + day + ",1106,"),
+                            row -> assertThat(row).startsWith("truck/2,"));
+
+            browser.press("#now", "Download a table");
+            browser.press(".tables", "Series");
+            browser.photograph("download-1440");
+            browser.resize(390, 844);
+            browser.photograph("download-390");
+            browser.press(".tables", "Download CSV");
+            assertThat(browser.downloaded(downloads.resolve("truck-series-" + day + ".csv")))
+                    .satisfiesExactly(
+                            headings -> assertThat(headings).startsWith("entity,entityName,time"),
+                            row -> assertThat(row).startsWith("truck/1,").contains(",2,50,40,60,100,"),
+                            row -> assertThat(row).startsWith("truck/2,"));
+
+            browser.press("#now-list", "truck/2");
+            browser.press("#inspector .history", "CSV");
+            assertThat(browser.downloaded(downloads.resolve("truck-2-track-" + day + ".csv")))
+                    .first(STRING)
+                    .contains("time (Pacific/Marquesas)");
+            browser.photograph("download-card-390");
+            browser.press("#inspector .history", "Download a table");
+            browser.press(".tables", "State");
+            browser.press(".tables", "Download CSV");
+            assertThat(browser.downloaded(downloads.resolve("truck-2-state-" + LocalDate.now(zone) + ".csv")))
+                    .hasSize(2)
+                    .last(STRING)
+                    .startsWith("truck/2,");
+            assertThat(downloads).isDirectoryNotContaining("glob:**readings*");
+        } finally {
+            browser.setTimeZone("");
+        }
     }
 
     /** Loads the page afresh with this state in its URL. */

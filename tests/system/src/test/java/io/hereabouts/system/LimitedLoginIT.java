@@ -283,6 +283,14 @@ class LimitedLoginIT {
                             .findValuesAsText("entity"))
                     .containsOnly(OWN, "van/alice/2");
         }
+        String both = "{'entities': ['" + OWN + "', '" + NAMED + "']}";
+        assertThat(alice.expect(200, "POST", "history/messages", both).findValuesAsText("entity"))
+                .containsOnly(OWN);
+        assertThat(alice.expect(200, "POST", "state", both)
+                        .path("features")
+                        .valueStream()
+                        .map(each -> each.path("id").asText()))
+                .containsOnly(OWN);
         String forged = new Paging.Cursor("0_0 " + NAMED, 0).toString();
         assertThat(alice.expect(200, "GET", "history/messages?after=" + forged, "")
                         .path("messages"))

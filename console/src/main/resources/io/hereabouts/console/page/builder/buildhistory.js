@@ -28,6 +28,15 @@ const section = historySection(h('h2', 'History', help('docs/guides/history.md')
     newest,
     load,
     clear: chart.clear,
+    selection: () => {
+        const { descriptor } = required(neighborhood);
+        return {
+            name: 'neighborhood',
+            description: 'All members of the neighborhood.',
+            payloads,
+            body: () => descriptor,
+        };
+    },
 });
 
 /** @param {AbortSignal} signal */

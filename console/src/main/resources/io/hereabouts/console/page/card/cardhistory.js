@@ -44,7 +44,21 @@ const section = historySection(h('h3', 'History', help('docs/guides/history.md')
     newest,
     load,
     clear,
+    selection,
 });
+
+/** Returns the entity for its tables, or null for a site, which has neither messages nor a state. */
+function selection() {
+    const { id, entity, latest } = required(subject);
+    const known = latest()?.properties;
+    if (entity?.geometry && !known && session.permissions.readState) return null;
+    return {
+        name: id,
+        description: `The entity ${id}.`,
+        payloads: known?.payloads ?? [],
+        body: () => ({ entities: [id] }),
+    };
+}
 
 /**
  * Shows the whole map at a time, which only the Now view can do.

@@ -5,7 +5,7 @@
 import { documentOf } from '../common/api.js';
 import { fill, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
-import { askForSeries, columnsOf, narrowed, stairsOf, totalOf } from './series.js';
+import { askForSeries, columnsOf, narrowed, seriesRequest, stairsOf, totalOf } from './series.js';
 import { state } from '../common/state.js';
 import { colour, faded, scheme } from '../map/styles.js';
 import { duration, now, shortClock, tickLabel } from '../common/time.js';
@@ -237,12 +237,7 @@ export function fieldChart(changed, clicked) {
         const last = series.slice(-10).map(({ mean, increase }) => number(required(mean ?? increase)));
         figure.ariaLabel = `Chart of ${measure?.field}. The last values are ${last.join(', ')}.`;
         const name = `${source.entity ?? 'neighborhood'} ${measure?.field}`;
-        patch(
-            links,
-            downloadButton(name, range, 'csv', () =>
-                askForSeries(source, part ?? range, { ...measure, format: 'excel-csv' }),
-            ),
-        );
+        patch(links, downloadButton(name, range, seriesRequest(source, part ?? range, { ...measure })));
         describe(null);
         options.show(fine);
         const drawn = shownKind === 'level' ? { ...range, to: Math.min(range.to, now()) } : range;

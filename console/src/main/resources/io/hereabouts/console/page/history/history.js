@@ -7,10 +7,13 @@ import { formatRange, parseRange, rangeAround, rangePicker } from './range.js';
 import { isCatchingUp, recordingNotices, withStoredRules } from './recording.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
+import { offerTables } from './tables.js';
 import { now, shownTime } from '../common/time.js';
+import { required } from '../common/values.js';
 
 /** @import { Range } from './range.js' */
 /** @import { Coverage } from './recording.js' */
+/** @import { Selection } from './tables.js' */
 
 /**
  * @typedef {object} Content
@@ -18,6 +21,7 @@ import { now, shownTime } from '../common/time.js';
  * @property {(signal: AbortSignal) => Promise<number>} newest returns the event time whose day is the default range
  * @property {(range: Range, signal: AbortSignal) => Promise<Coverage | null>} load fetches and shows the content, and
  *     returns null if none of it depends on a history rule
+ * @property {() => Selection | null} selection returns the entities to download, or null if they have no tables
  * @property {() => unknown} clear removes content that belongs to another range
  */
 
@@ -38,9 +42,15 @@ export function historySection(title, content) {
     let shown = '';
     /** @type {number | undefined} */
     let timer;
-    const picker = rangePicker(() => shownTime ?? newest);
+    const picker = rangePicker(
+        () => shownTime ?? newest,
+        (range) => replace({ range: formatRange(range) }),
+    );
     const notices = h('div.stack', { role: 'status' });
     const reset = button('button.link', 'Latest', () => replace({ range: '' }));
+    const tables = button('button.link', 'Download a table', () =>
+        offerTables(required(content.selection()), currentRange()),
+    );
     const zone = h('span.hint', `times in ${Intl.DateTimeFormat().resolvedOptions().timeZone}`);
     const element = h(
         'section.stack.history',
@@ -48,6 +58,7 @@ export function historySection(title, content) {
         session.permissions.readHistory && [
             h('div.heading', title, zone, reset),
             picker.element,
+            tables,
             notices,
             content.elements,
         ],
@@ -77,6 +88,7 @@ export function historySection(title, content) {
         const time = shownTime ?? (await content.newest(signal));
         signal.throwIfAborted();
         newest = time;
+        tables.hidden = !content.selection();
         const range = currentRange();
         const coverage = await withStoredRules(await content.load(range, signal));
         signal.throwIfAborted();
@@ -101,6 +113,7 @@ export function historySection(title, content) {
 
     function start() {
         if (element.hidden) patch(notices, h('p.hint', 'Loading…'));
+        tables.hidden ||= element.hidden;
         element.hidden = false;
         shown = '';
         reload();

@@ -1,8 +1,8 @@
 // The time range of the history, and the controls that choose it. Days, weeks and months are those of the browser's
 // time zone, so a day can have 23 or 25 hours.
 
+import { ApiError } from '../common/api.js';
 import { h } from '../common/dom.js';
-import { replace } from '../common/state.js';
 
 /** @typedef {{from: number, to: number}} Range in milliseconds since 1970; `to` is exclusive */
 
@@ -55,6 +55,17 @@ export function shifted({ from, to }, direction) {
 export const rangeQuery = ({ from, to }) => ({ from: new Date(from).toISOString(), to: new Date(to).toISOString() });
 
 /**
+ * Sends a request with the browser's time zone, or with UTC if the server does not know that zone.
+ *
+ * @param {(timeZone: string) => Promise<Response>} ask
+ */
+export const inLocalZone = (ask) =>
+    ask(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
+        if (error instanceof ApiError && error.field === 'timeZone') return ask('UTC');
+        throw error;
+    });
+
+/**
  * Formats a range as an ISO 8601 interval.
  *
  * @param {Range} range
@@ -80,14 +91,15 @@ export const localTime = (time) =>
     new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 
 /**
- * Creates the controls that set `range` in the page's state.
+ * Creates the controls that choose a range.
  *
  * @param {() => number} focus returns the time that a shorter range should contain
+ * @param {(range: Range) => unknown} onChoice must lead to a call of `show`
  */
-export function rangePicker(focus) {
+export function rangePicker(focus, onChoice) {
     let range = rangeAround(0);
     /** @param {Range | null} next */
-    const choose = (next) => next && replace({ range: formatRange(next) });
+    const choose = (next) => next && onChoice(next);
     const day = h('input', { type: 'date', ariaLabel: 'Day' });
     const [from, to] = ['From', 'To'].map((ariaLabel) => h('input', { type: 'datetime-local', ariaLabel }));
     const exact = h('div.row.exact', { hidden: true }, from, to);

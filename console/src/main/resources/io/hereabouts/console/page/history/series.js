@@ -1,7 +1,7 @@
 // Chooses the fields that a chart offers, asks `api/history/series`, and prepares the answers for drawing.
 
-import { ApiError, queryString, read, request } from '../common/api.js';
-import { rangeQuery } from './range.js';
+import { queryString, read } from '../common/api.js';
+import { inLocalZone, rangeQuery } from './range.js';
 import { mapValuesOf, rankOf, unquoted } from '../common/fields.js';
 import { fieldsOf } from '../common/readings.js';
 import { required } from '../common/values.js';
@@ -55,29 +55,31 @@ export function measuresOf(payloads, byTopic) {
 }
 
 /**
- * Requests a series whose steps follow the browser's clock, or UTC if the server does not know the browser's time zone.
- * A download, which has a `format`, may take as long as it needs.
+ * Returns the path, the query and the body of a request for a series.
+ *
+ * @param {Source} source
+ * @param {Range} range
+ * @param {object} parameters
+ */
+export const seriesRequest = ({ descriptor, ...entity }, range, parameters) => ({
+    path: 'history/series',
+    query: { ...entity, ...rangeQuery(range), ...parameters },
+    body: descriptor,
+});
+
+/**
+ * Requests a series whose steps follow the browser's clock.
  *
  * @param {Source} source
  * @param {Range} range
  * @param {object} parameters
  * @param {AbortSignal} [signal]
  */
-export function askForSeries({ descriptor, ...entity }, range, parameters, signal) {
-    /** @param {string} timeZone */
-    function ask(timeZone) {
-        const query = queryString({ ...entity, ...rangeQuery(range), ...parameters, timeZone });
-        return ('format' in parameters ? request : read)(
-            descriptor ? 'POST' : 'GET',
-            `history/series?${query}`,
-            descriptor,
-            signal,
-        );
-    }
-    return ask(Intl.DateTimeFormat().resolvedOptions().timeZone).catch((error) => {
-        if (error instanceof ApiError && error.field === 'timeZone') return ask('UTC');
-        throw error;
-    });
+export function askForSeries(source, range, parameters, signal) {
+    const { path, query, body } = seriesRequest(source, range, parameters);
+    return inLocalZone((timeZone) =>
+        read(body ? 'POST' : 'GET', `${path}?${queryString({ ...query, timeZone })}`, body, signal),
+    );
 }
 
 /**

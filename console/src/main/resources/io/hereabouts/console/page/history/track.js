@@ -1,6 +1,5 @@
 // The track of a vehicle on the map. The part after the time that the map shows is faint.
 
-import { queryString, request } from '../common/api.js';
 import { button, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
 import { fetchLength, fetchTrack, indexAt, linesOf, trackPath } from './fixes.js';
@@ -74,9 +73,7 @@ export function trackSection(clicked) {
         fixes = answer.fixes;
         /** @param {'excel-csv' | 'gpx'} format */
         const file = (format) =>
-            downloadButton(`${id} track`, range, format === 'gpx' ? 'gpx' : 'csv', () =>
-                request('GET', `${trackPath(id)}?${queryString({ ...rangeQuery(range), format })}`),
-            );
+            downloadButton(`${id} track`, range, { path: trackPath(id), query: rangeQuery(range), format });
         patch(
             heading,
             h('h3', 'Track'),

@@ -1,6 +1,6 @@
 // The tables of a card: the visits of a vehicle or to a site, and the entities that had a fix at a site.
 
-import { get, queryString, request, session } from '../common/api.js';
+import { get, session } from '../common/api.js';
 import { h } from '../common/dom.js';
 import { downloadButton } from './download.js';
 import { rangeQuery } from './range.js';
@@ -56,9 +56,7 @@ const table = ({ title, download, isCut }, columns, rows) => [
  * @param {Range} range
  */
 const csvButton = (id, list, query, range) =>
-    downloadButton(`${id} ${list}`, range, 'csv', () =>
-        request('GET', `history/${list}?${queryString({ ...query, format: 'excel-csv' })}`),
-    );
+    downloadButton(`${id} ${list}`, range, { path: `history/${list}`, query });
 
 /** @param {Visits} answer */
 function noticeOf({ visits, recording }) {

@@ -87,6 +87,11 @@ export class EntityList {
         this.#aimedAt = -Infinity;
     }
 
+    /** Returns the entities that the list shows. */
+    get rows() {
+        return this.#rows;
+    }
+
     /** Removes the rows and the counts, which belong to another time. */
     clear() {
         this.#rows = [];

@@ -6,6 +6,7 @@ import { AutoFit } from './autofit.js';
 import { $, patch } from '../common/dom.js';
 import { EventList } from './eventlist.js';
 import { EntityList } from './list.js';
+import { offerTablesOfList } from './listtables.js';
 import { map, mapSize } from '../map/map.js';
 import { repaint } from '../map/markers.js';
 import { nowThings } from '../map/nowthings.js';
@@ -157,6 +158,8 @@ $('now-events-title').hidden = !session.permissions.readHistory;
 if (session.permissions.readState) {
     $('now-search').oninput = $('now-silent').onchange = $('now-alarmed').onchange = search;
     $('now-search').onkeydown = ({ key }) => void (key === 'Enter' && openBestMatch());
+    $('now-download').hidden = false;
+    $('now-download').onclick = () => offerTablesOfList(list.rows);
     $('now-list').onpointermove = $('now-list').onpointerdown = () => list.hold();
     // Animated moves cause no refresh, because following a vehicle moves the map constantly.
     map.on('moveend', () => map.getView().getAnimating() || refresh());

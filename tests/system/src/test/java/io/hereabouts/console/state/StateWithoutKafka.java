@@ -49,7 +49,9 @@ public final class StateWithoutKafka {
     /** Returns the features that {@code /api/state} has for these parameters. */
     public JsonNode search(Map<String, String> parameters, Instant now) throws Exception {
         ArrayNode features = Request.JSON.createArrayNode();
-        parser(parameters).parse(null, now).run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features, true);
+        parser(parameters)
+                .parse(SelectionBody.NONE, now)
+                .run(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED, features, true);
         return features;
     }
 
