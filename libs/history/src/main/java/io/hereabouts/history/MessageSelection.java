@@ -8,6 +8,9 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.topic.TopicFilter;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -78,7 +81,12 @@ public record MessageSelection(
                 : entities.stream().map(EntityId::value).filter(scope::contains).toList();
         for (MessageSegment segment : segments) {
             if (members == null) {
-                sql.scan(candidates(segment, columns).aboutAny(scope, sql.dialect(), segment), exact);
+                Select query = candidates(segment, columns);
+                sql.scan(
+                        readsMostOf(sql, scope, segment)
+                                ? query.aboutWithoutIndex(scope)
+                                : query.aboutAny(scope, sql.dialect(), segment),
+                        exact);
                 continue;
             }
             for (List<String> some : Lists.partition(members, ENTITIES_PER_QUERY)) {
@@ -86,6 +94,28 @@ public record MessageSelection(
                 sql.scan(candidates(segment, columns).where("entity IN " + Sql.placeholders(ids.length), ids), exact);
             }
         }
+    }
+
+    /**
+     * Returns whether the scope has all entities of a segment, and the range at least the newer half of its times. The
+     * rows of an entity are spread over all pages, so SQLite reads a whole table six times as fast without the index.
+     */
+    private boolean readsMostOf(Sql sql, EntityScope scope, MessageSegment segment) throws SQLException {
+        Instant middle = segment.first()
+                .plus(Duration.between(segment.first(), segment.last()).dividedBy(2));
+        if (range.from().isAfter(middle) || !range.to().isAfter(segment.last())) {
+            return false;
+        }
+        if (scope.isAll()) {
+            return true;
+        }
+        List<String> ends = new ArrayList<>();
+        for (String end : List.of("min", "max")) {
+            ends.addAll(sql.list(
+                    new Select("coalesce(" + end + "(entity), '')", segment.table()), row -> row.getString(1)));
+        }
+        return scope.patterns().stream()
+                .anyMatch(each -> each.prefix() && ends.stream().allMatch(id -> id.startsWith(each.text())));
     }
 
     private boolean isSelected(ResultSet candidate) throws SQLException {

@@ -49,6 +49,12 @@ final class Select {
         return scope.isAll() ? where(dialect.anyEntity(segment.table())) : about(scope);
     }
 
+    /** Like {@link #about}, but keeps the database from using the index by entity. */
+    Select aboutWithoutIndex(EntityScope scope) {
+        List<Object> values = new ArrayList<>();
+        return scope.isAll() ? this : where("(" + isIn("entity", scope, values) + ") IS TRUE", values.toArray());
+    }
+
     /** Leaves out the events or visits whose geofence is a moving entity outside a scope. */
     Select atVisibleGeofence(EntityScope scope) {
         if (scope.isAll()) {

@@ -248,14 +248,27 @@ final class SeriesSearch {
         Set<EntityId> found = new HashSet<>();
         TimeRange range = new TimeRange(
                 messages.range().from().minus(maxAge), messages.range().to());
-        messages.during(range).scan(sql, scope, segments, "entity", row -> {
-            if (found.add(EntityId.of(row.getString(5))) && found.size() > SnapshotSearch.MAX_ENTITIES) {
-                throw new TooComplexException("a " + kind + " may have at most " + SnapshotSearch.MAX_ENTITIES
-                        + " entities; choose a smaller area, a shorter range or maxAge" + orSamples());
+        if (messages.area() != null || messages.topic() != null) {
+            messages.during(range).scan(sql, scope, segments, "entity", row -> addMember(row.getString(5), found));
+            return found;
+        }
+        // Only the index is read for these ids.
+        for (MessageSegment segment : MessageSegment.during(sql, range)) {
+            if (segments.test(segment)) {
+                Select ids = new Select("DISTINCT entity", segment.table()).during(range);
+                sql.scan(ids.aboutAny(scope, sql.dialect(), segment), row -> addMember(row.getString(1), found));
             }
-            return true;
-        });
+        }
         return found;
+    }
+
+    /** Returns true, so that a scan goes on. */
+    private boolean addMember(String id, Set<EntityId> found) {
+        if (found.add(EntityId.of(id)) && found.size() > SnapshotSearch.MAX_ENTITIES) {
+            throw new TooComplexException("a " + kind + " may have at most " + SnapshotSearch.MAX_ENTITIES
+                    + " entities; choose a smaller area, a shorter range or maxAge" + orSamples());
+        }
+        return true;
     }
 
     /**

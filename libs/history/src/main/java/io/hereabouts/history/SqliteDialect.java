@@ -40,6 +40,9 @@ final class SqliteDialect implements Dialect {
     /** The first page of a segment's table, and of each of its two indexes. */
     private static final int EMPTY_SEGMENT_BYTES = 3 * PAGE_BYTES;
 
+    /** The tracks of a fleet share their pages. This holds those of a track with 4,000 fixes for the next track. */
+    private static final int READ_CACHE_BYTES = 16 << 20;
+
     private static final int WRITE_CACHE_BYTES = 64 << 20;
     private static final int ROWS_PER_INSERT = 64;
     private static final int INSTRUCTIONS_PER_DEADLINE_CHECK = 10_000;
@@ -69,8 +72,10 @@ final class SqliteDialect implements Dialect {
 
     @Override
     public HikariConfig readers(Duration timeout) {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setCacheSize(READ_CACHE_BYTES / PAGE_BYTES);
         HikariConfig pool = new HikariConfig();
-        pool.setDataSource(dataSource(new SQLiteConfig()));
+        pool.setDataSource(dataSource(config));
         pool.setConnectionTimeout(timeout.toMillis());
         return pool;
     }

@@ -27,12 +27,12 @@ record FleetQueries(HistoryQueries history, FleetFixes fleet) {
     /** The area of the series, which contains most of the fixes. */
     static final Circle CITY = new Circle(new Location(13.4, 52.5), 15_000);
 
-    /** The query of {@link #hourlySpeeds} for the table of the baseline. It measures the distance in a plane. */
+    /** The query of {@link #hourlySpeeds} for the table of the baseline. It measures the distance in a plane, and its OFFSET makes SQLite read each speed only once. */
     static final String HOURLY_SPEEDS_IN_SQL = """
             SELECT time / 3600000, count(speed), avg(speed), min(speed), max(speed), sum(speed)
             FROM (SELECT time, payload ->> 'speed' AS speed FROM messages
                 WHERE (lon - 13.4) * (lon - 13.4) * 67910 * 67910 + (lat - 52.5) * (lat - 52.5) * 111277 * 111277
-                    <= 15000 * 15000)
+                    <= 15000 * 15000 LIMIT -1 OFFSET 0)
             GROUP BY 1""";
 
     /** Summarizes the speeds in a neighborhood with a moving stage by hour, and returns the number of samples. */
