@@ -5,6 +5,7 @@ import { queryString, request } from '../common/api.js';
 import { sheet } from '../common/dialogs.js';
 import { button, fill, h } from '../common/dom.js';
 import { inLocalZone, localTime } from './range.js';
+import { guardUnsaved } from '../common/unsaved.js';
 import { messageOf, number, required } from '../common/values.js';
 
 /** @import { Range } from './range.js' */
@@ -86,6 +87,7 @@ export async function download(name, time, prepare, extension = 'csv') {
     const content = h('div.stack.download', h('p', file), status, progress, h('div.chips', leave));
     const dialog = sheet('Download', content);
     required(content.closest('dialog')).addEventListener('close', () => controller.abort());
+    const unguard = guardUnsaved(() => true);
     try {
         const { path, query, body, format = 'excel-csv' } = await prepare(signal);
         const response = await inLocalZone((timeZone) =>
@@ -109,6 +111,7 @@ export async function download(name, time, prepare, extension = 'csv') {
         return false;
     } finally {
         fill(leave, 'Close');
+        unguard();
     }
 }
 
