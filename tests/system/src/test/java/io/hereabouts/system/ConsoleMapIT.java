@@ -399,7 +399,7 @@ class ConsoleMapIT {
             slow.end();
             browser.eventually(
                     () -> assertThat(browser.evaluate("String(window.shown)")).contains("1 kB received"));
-            assertThat(browser.downloaded(downloads.resolve("truck-daily-sheet-" + day + ".csv")))
+            assertThat(saved(downloads.resolve("truck-daily-sheet-" + day + ".csv")))
                     .satisfiesExactly(
                             headings -> assertThat(headings).contains("distance", "firstFix (Pacific/Marquesas)"),
                             row -> assertThat(row).startsWith("truck/1,," + day + ",1106,"),
@@ -411,7 +411,7 @@ class ConsoleMapIT {
             browser.resize(390, 844);
             browser.photograph("download-390");
             browser.press(".tables", "Download CSV");
-            assertThat(browser.downloaded(downloads.resolve("truck-series-" + day + ".csv")))
+            assertThat(saved(downloads.resolve("truck-series-" + day + ".csv")))
                     .satisfiesExactly(
                             headings -> assertThat(headings).startsWith("entity,entityName,time"),
                             row -> assertThat(row).startsWith("truck/1,").contains(",2,50,40,60,100,"),
@@ -419,14 +419,14 @@ class ConsoleMapIT {
 
             browser.press("#now-list", "truck/2");
             browser.press("#inspector .history", "CSV");
-            assertThat(browser.downloaded(downloads.resolve("truck-2-track-" + day + ".csv")))
+            assertThat(saved(downloads.resolve("truck-2-track-" + day + ".csv")))
                     .first(STRING)
                     .contains("time (Pacific/Marquesas)");
             browser.photograph("download-card-390");
             browser.press("#inspector .history", "Download a table");
             browser.press(".tables", "State");
             browser.press(".tables", "Download CSV");
-            assertThat(browser.downloaded(downloads.resolve("truck-2-state-" + LocalDate.now(zone) + ".csv")))
+            assertThat(saved(downloads.resolve("truck-2-state-" + LocalDate.now(zone) + ".csv")))
                     .hasSize(2)
                     .last(STRING)
                     .startsWith("truck/2,");
@@ -434,6 +434,15 @@ class ConsoleMapIT {
         } finally {
             browser.setTimeZone("");
         }
+    }
+
+    /** Waits for a download, and closes its dialog, which stays open if a part of the range was not recorded. */
+    private static List<String> saved(Path file) throws Exception {
+        List<String> lines = browser.downloaded(file);
+        browser.evaluate("void document.querySelector('.download button')?.click()");
+        browser.eventually(() -> assertThat(browser.evaluate("String(document.querySelector('dialog.sheet'))"))
+                .isEqualTo("null"));
+        return lines;
     }
 
     /** Loads the page afresh with this state in its URL. */
