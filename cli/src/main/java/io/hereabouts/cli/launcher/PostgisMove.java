@@ -79,7 +79,7 @@ final class PostgisMove {
             throws WorldUnavailableException, HistoryException, IOException {
         StackSettings settings = wiring.settings();
         WorldIdentity identity = WorldIdentity.of(world);
-        if (!identity.isTargetOfMove(wiring) && (!world.isEmpty() || HistoryMove.isUsed(target))) {
+        if (!hasUnfinishedCopy(identity, target) && (!world.isEmpty() || HistoryMove.isUsed(target))) {
             if (!settings.world().switching() || hasHistory()) {
                 throw new IllegalStateException("this system uses the world model in memory, and cannot move to "
                         + wiring.postgis() + ", which already has entities or a history. Correct world.kind and"
@@ -106,12 +106,37 @@ final class PostgisMove {
                         settings.history().maxBytes(),
                         line -> progress.accept("moving the history to PostGIS: " + line));
             }
+        } else {
+            progress.accept("there is no history to move in " + history);
         }
         identity.store(wiring);
         progress.accept("moved " + entities + " entities and " + rows + " rows of history to " + wiring.postgis());
         if (hasHistory()) {
             progress.accept("delete the old history in " + setHistoryAside() + " once you have a backup of PostGIS");
         }
+    }
+
+    /** Returns whether the target has only what an earlier attempt has copied, so that it may be emptied. */
+    private boolean hasUnfinishedCopy(WorldIdentity identity, HistoryDatabase target) throws HistoryException {
+        if (!identity.isTargetOfMove(wiring)) {
+            return false;
+        }
+        if (!HistoryMove.isUsed(target)) {
+            return true;
+        }
+        if (!hasHistory()) {
+            throw new IllegalStateException("an earlier attempt has begun to copy a history to " + wiring.postgis()
+                    + ", but there is none in " + history + "; set 'data' as in that attempt, or choose an empty"
+                    + " database");
+        }
+        try (HistoryDatabase source = HistoryDatabase.embedded(history)) {
+            if (!HistoryMove.isAhead(target, source)) {
+                return true;
+            }
+        }
+        // The note is outdated, as in a backup that was made before the move was complete.
+        WorldIdentity.MEMORY.store(wiring);
+        return false;
     }
 
     private boolean hasHistory() {

@@ -6,11 +6,13 @@ import io.hereabouts.history.HistoryException.Reason;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,18 @@ public final class HistoryMove {
 
     /** Returns whether a recorder has ever read Kafka for this database, or a copy into it was begun. */
     public static boolean isUsed(HistoryDatabase database) throws HistoryException {
-        return database.read(sql -> sql.number(new Select("count(*)", "checkpoints"))) > 0;
+        return recordedUntil(database).isAfter(Instant.MIN);
+    }
+
+    /** Returns whether a recorder has got further in the target than in the source, so the target is no mere copy. */
+    public static boolean isAhead(HistoryDatabase target, HistoryDatabase source) throws HistoryException {
+        return recordedUntil(target).isAfter(recordedUntil(source));
+    }
+
+    private static Instant recordedUntil(HistoryDatabase database) throws HistoryException {
+        Select latest = new Select("watermark", "checkpoints").then("ORDER BY watermark DESC LIMIT 1");
+        List<Instant> found = database.read(sql -> sql.list(latest, row -> sql.time(row, 1)));
+        return found.isEmpty() ? Instant.MIN : found.getFirst();
     }
 
     /**
@@ -127,6 +140,8 @@ public final class HistoryMove {
                 }
             }
         }
+        // PostgreSQL ends a transaction that is idle for 30 s, which a count of a large table in SQLite can take.
+        AtomicLong rows = new AtomicLong();
         PostgisDialect.copy(
                 to,
                 table,
@@ -137,6 +152,7 @@ public final class HistoryMove {
                         values.add(value(from, row, i + 1, types.get(i)));
                     }
                     out.accept(values);
+                    rows.incrementAndGet();
                     return true;
                 }));
         for (String column : serials) {
@@ -151,7 +167,7 @@ public final class HistoryMove {
                     segment.id());
         }
         to.update("ANALYZE " + table);
-        return from.number(new Select("count(*)", table));
+        return rows.get();
     }
 
     /** Reads a value of SQLite as the Java type that matches a type of PostgreSQL. */

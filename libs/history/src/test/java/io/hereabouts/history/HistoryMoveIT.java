@@ -80,6 +80,9 @@ final class HistoryMoveIT {
         assertThat(database.sql("SELECT nextval(pg_get_serial_sequence('history_data.segments', 'id'))"))
                 .isEqualTo(String.valueOf(Kind.values().length + 7));
         assertThat(HistoryMove.isUsed(postgis)).isTrue();
+        assertThat(HistoryMove.isAhead(postgis, sqlite)).isFalse();
+        database.sql("UPDATE history_data.checkpoints SET watermark = watermark + interval '1 ms'");
+        assertThat(HistoryMove.isAhead(postgis, sqlite)).isTrue();
     }
 
     @Test

@@ -74,19 +74,12 @@ final class PostgisMoveIT {
                         .get();
             }
         }
-        TestPostgis.Database database = TestPostgis.shared().newDatabase();
-        settings.putAll(Map.of(
-                "world.kind", "postgis",
-                "world.postgis.url", database.url(),
-                "world.postgis.user", database.user(),
-                "world.postgis.password", database.password()));
+        // A restored backup can note an unfinished move to a database that has recorded since.
+        TestPostgis.Database used = interruptMove();
+        used.sql("UPDATE history_data.checkpoints SET watermark = watermark + interval '1 day'");
+        assertThatThrownBy(() -> launch().close()).hasMessageContaining("already has entities or a history");
 
-        assertThatThrownBy(() -> launch(line -> {
-                    if (line.contains("(visits)")) {
-                        throw new IllegalStateException("interrupted");
-                    }
-                }))
-                .hasMessageContaining("interrupted");
+        TestPostgis.Database database = interruptMove();
         database.sql(
                 "INSERT INTO hereabouts.entity (id, geom, categories) VALUES ('x', 'SRID=4326;POINT(1 2)', '{x}')");
 
@@ -110,6 +103,23 @@ final class PostgisMoveIT {
         }
         assertThat(directory.resolve("data/history")).doesNotExist();
         assertThat(directory.resolve("data/history.moved/history.db")).exists();
+    }
+
+    /** Selects a new database in the settings, and returns it with a part of the history. */
+    private TestPostgis.Database interruptMove() {
+        TestPostgis.Database database = TestPostgis.shared().newDatabase();
+        settings.putAll(Map.of(
+                "world.kind", "postgis",
+                "world.postgis.url", database.url(),
+                "world.postgis.user", database.user(),
+                "world.postgis.password", database.password()));
+        assertThatThrownBy(() -> launch(line -> {
+                    if (line.contains("(visits)")) {
+                        throw new IllegalStateException("interrupted");
+                    }
+                }))
+                .hasMessageContaining("interrupted");
+        return database;
     }
 
     private EmbeddedStack launch() throws Exception {
