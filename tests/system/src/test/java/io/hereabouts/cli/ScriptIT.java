@@ -49,6 +49,19 @@ class ScriptIT {
         assertThat(flags("-Xmx64m", "edge")).contains("-XX:+ExitOnOutOfMemoryError");
     }
 
+    /** No tags match this selection, which makes the JVM warn on every machine. */
+    @Test
+    void shouldKeepWarningsOfTheJvmOutOfStandardOutput() {
+        Path out = home.resolve("out");
+
+        Command.Result result = Command.run(
+                List.of("bash", "-c", "bash \"$0\" backup - >\"$1\"", home + "/bin/hereabouts", out.toString()),
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "HEREABOUTS_JAVA_OPTS", "-Xlog:gc+jni+pagesize"));
+
+        assertThat(out).isEmptyFile();
+        assertThat(result.output()).contains("No tag set matches");
+    }
+
     @Test
     void shouldLetTheUserOverrideCollectorCompilerAndHeap() {
         assertThat(flags("-XX:+UseParallelGC -XX:CICompilerCount=2 -Xmx64m", "pub"))
