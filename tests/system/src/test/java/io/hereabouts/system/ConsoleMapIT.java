@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -79,14 +80,22 @@ class ConsoleMapIT {
         browser.open(faults.url());
         browser.type("[name=user]", "admin", Keys.TAB, "secret", Keys.ENTER);
         browser.sees("nav", "Now");
+        await().atMost(TIMEOUT)
+                .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
+                        .anyMatch(gauge -> gauge.value() > 0));
+    }
+
+    /** This cannot be done after each test, because the last one's aggregate would publish again at once. */
+    @BeforeEach
+    void forgetEntities() throws Exception {
+        stack.forgetEntities();
     }
 
     @AfterEach
-    void checkAndReset() throws Exception {
+    void checkAndReset() {
         browser.follow("about:blank");
         faults.restore();
         browser.resize(1440, 1000);
-        stack.forgetEntities();
         assertThat(browser.scriptErrors()).isEmpty();
     }
 
@@ -188,7 +197,8 @@ class ConsoleMapIT {
         open("entity=van/1");
         browser.sees("#inspector .reading", "6.1");
         browser.sees("#inspector .error", "too-warm", "since", "payload.temp > 8", "temp 11.5", "payload.temp < 5");
-        assertThat(browser.text("#inspector .events")).contains("exit").doesNotContain("raised");
+        browser.eventually(() ->
+                assertThat(browser.text("#inspector .events")).contains("exit").doesNotContain("raised"));
         browser.photograph("alarm");
 
         browser.press("#now-list", "van/2");
@@ -243,8 +253,7 @@ class ConsoleMapIT {
         browser.sees("#legend", "400");
 
         browser.press("#field", "nothing");
-        browser.eventually(() -> assertThat(browser.evaluate("location.hash")).doesNotContain("field=load"));
-        browser.reloadWith("map=");
+        browser.reloadWith("color=none");
         browser.sees("#field", "load");
         assertThat(browser.find("#field").getDomProperty("value")).isEmpty();
     }
@@ -253,7 +262,8 @@ class ConsoleMapIT {
     void shouldShowImportedShopsAmongOtherCategories(@TempDir Path directory) throws Exception {
         open("view=world&hide=shop");
         importRows(directory.resolve("shops.csv"), 20, -0.02);
-        browser.follow(faults.url() + "#view=world&map=14_0_0&hide=" + hiddenCategories());
+        browser.eventually(() -> assertThat(browser.evaluate("location.hash")).doesNotContain("hide="));
+        browser.follow(faults.url() + "#view=world&map=14_0_0");
         browser.seesNo(0.02, -0.02, BACKGROUND);
         open("view=world");
         browser.seesNo(0.02, -0.02, BACKGROUND);
@@ -460,10 +470,6 @@ class ConsoleMapIT {
             }
             assertThat(shown).as(selector).matches(isExpected);
         });
-    }
-
-    private static String hiddenCategories() {
-        return browser.evaluate("new URLSearchParams(location.hash).get('hide') ?? ''");
     }
 
     /** Imports points, of which the first is at the longitude 0.02. */
