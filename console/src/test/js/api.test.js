@@ -34,6 +34,13 @@ describe('api.js', () => {
         await assert.rejects(get('world'), /The console does not answer/);
     });
 
+    it('should give up on a query that hangs, also if it is a POST', async (test) => {
+        test.mock.method(AbortSignal, 'timeout', () => AbortSignal.abort());
+        test.mock.method(globalThis, 'fetch', async (_, { signal }) => signal?.throwIfAborted() ?? new Response('{}'));
+        await assert.rejects(get('world'), /The console does not answer/);
+        await assert.rejects(post('resolve', {}), /The console does not answer/);
+    });
+
     it('should read the lines of a live stream wherever its chunks end', async (test) => {
         const bytes = new TextEncoder().encode('{"reason": "grün"}\n{"reason": "two"}\n{"reason": "cut');
         const start = (controller) => {

@@ -95,8 +95,8 @@ const TIMEOUT_MILLIS = 20_000;
 const HISTORY_TIMEOUT_MILLIS = 60_000;
 
 /**
- * Sends a request that changes nothing, and returns the response when its whole body has arrived. It fails as `request`
- * does, and also if the body is cut off or takes too long.
+ * Sends a request that is harmless to repeat, and returns the response when its whole body has arrived. It fails as
+ * `request` does, and also if the body is cut off or takes too long.
  *
  * @param {'GET' | 'POST'} method
  * @param {string} path
@@ -142,7 +142,7 @@ export async function get(path, query, signal) {
  * @param {AbortSignal} [signal]
  */
 export async function post(path, body, signal) {
-    const response = await request('POST', path, body, signal);
+    const response = await read('POST', path, body, signal);
     return /** @type {Answer<'post', P>} */ (await documentOf(response));
 }
 

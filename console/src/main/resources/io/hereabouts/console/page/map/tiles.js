@@ -11,6 +11,9 @@ const format = new ol.format.MVT();
 /** The value of `ERROR` in `ol/TileState.js`, which the bundle of OpenLayers does not export. */
 const FAILED = 3;
 
+/** The statuses of a console that is busy or starting, and of a proxy that cannot reach it. */
+const TEMPORARY = [429, 502, 503, 504];
+
 /**
  * Fetches a tile, and goes on asking while the console does not answer. The loader of OpenLayers has no timeout, so a
  * few requests that hang would keep all other tiles from loading.
@@ -24,7 +27,8 @@ async function load(tile, url, extent) {
         const bytes = await (await read('GET', url.slice('api/'.length))).arrayBuffer();
         tile.setFeatures(format.readFeatures(bytes, { extent, featureProjection: 'EPSG:3857' }));
     } catch (error) {
-        if (statusOf(error)) tile.setState(FAILED);
+        const status = statusOf(error);
+        if (status && !TEMPORARY.includes(status)) tile.setState(FAILED);
         else setTimeout(() => load(tile, url, extent), RETRY_MILLIS);
     }
 }

@@ -1,7 +1,7 @@
 // Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
 // again after each correction of the options. The world changes only when the user presses Import.
 
-import { get, post, request } from '../common/api.js';
+import { documentOf, get, post, request } from '../common/api.js';
 import { confirmed } from '../common/dialogs.js';
 import { $, fill, focused, h, help } from '../common/dom.js';
 import { consequences, findingsOf } from './importfindings.js';
@@ -130,7 +130,9 @@ function withProgress(job, answer, signal) {
  */
 async function preview(job, signal) {
     const before = job.preview?.bbox;
-    job.preview = await withProgress(job, post(`${required(job.path)}/preview`, job.given, signal), signal);
+    // This request has no timeout, because reading a large file can take minutes.
+    const answer = request('POST', `${required(job.path)}/preview`, job.given, signal).then(documentOf);
+    job.preview = /** @type {ImportPreview} */ (await withProgress(job, answer, signal));
     job.isStale = false;
     job.isOneMap ||= hasAllLayers(job.preview);
     const { features, bbox } = job.preview;
