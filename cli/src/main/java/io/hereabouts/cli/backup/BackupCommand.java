@@ -79,7 +79,7 @@ public final class BackupCommand implements Callable<Integer> {
             if (file.toString().equals("-")) {
                 writeToStandardOutput(backup, data);
             } else {
-                writeToFile(backup, data, file.toAbsolutePath());
+                writeToFile(backup, data, Files.isRegularFile(file) ? file.toRealPath() : file.toAbsolutePath());
                 spec.commandLine()
                         .getOut()
                         .println("saved " + data + " in " + file + " (" + Files.size(file) + " bytes)");

@@ -119,6 +119,17 @@ final class BackupCommandsTest {
     }
 
     @Test
+    void shouldReplaceTheBackupThatALinkLeadsTo(@TempDir Path otherDisk) throws Exception {
+        Path previous = Files.writeString(otherDisk.resolve("nightly"), "previous");
+        Files.createSymbolicLink(archive(), previous);
+
+        assertThat(backup("--force").code()).isZero();
+
+        assertThat(archive()).isSymbolicLink();
+        assertThat(restore().code()).isZero();
+    }
+
+    @Test
     void shouldRefuseABackupThatIsCutOrChangedAnywhere() throws Exception {
         backup();
         byte[] whole = Files.readAllBytes(archive());
