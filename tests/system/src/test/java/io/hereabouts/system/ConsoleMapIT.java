@@ -417,6 +417,7 @@ class ConsoleMapIT {
 
             browser.press("#now", "Download a table");
             browser.press(".tables", "Series");
+            browser.press(".tables", "1 day");
             browser.photograph("download-1440");
             browser.resize(390, 844);
             browser.photograph("download-390");
@@ -424,22 +425,23 @@ class ConsoleMapIT {
             assertThat(saved(downloads.resolve("truck-series-" + day + ".csv")))
                     .satisfiesExactly(
                             headings -> assertThat(headings).startsWith("entity,entityName,time"),
-                            row -> assertThat(row).startsWith("truck/1,").contains(",2,50,40,60,100,"),
+                            row -> assertThat(row).startsWith("truck/1,").contains(",2,50.0,40.0,60.0,100.0,"),
                             row -> assertThat(row).startsWith("truck/2,"));
 
-            browser.press("#now-list", "truck/2");
+            browser.press("#now-list", "truck/1");
+            browser.sees("#inspector .history", "1.1 km");
             browser.press("#inspector .history", "CSV");
-            assertThat(saved(downloads.resolve("truck-2-track-" + day + ".csv")))
+            assertThat(saved(downloads.resolve("truck-1-track-" + day + ".csv")))
                     .first(STRING)
                     .contains("time (Pacific/Marquesas)");
             browser.photograph("download-card-390");
             browser.press("#inspector .history", "Download a table");
             browser.press(".tables", "State");
             browser.press(".tables", "Download CSV");
-            assertThat(saved(downloads.resolve("truck-2-state-" + LocalDate.now(zone) + ".csv")))
+            assertThat(saved(downloads.resolve("truck-1-state-" + LocalDate.now(zone) + ".csv")))
                     .hasSize(2)
                     .last(STRING)
-                    .startsWith("truck/2,");
+                    .startsWith("truck/1,");
             assertThat(downloads).isDirectoryNotContaining("glob:**readings*");
         } finally {
             browser.setTimeZone("");
