@@ -12,7 +12,6 @@ const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await imp
 const { filterFor, recordingNotices, withStoredRules } = await import('#page/history/recording.js');
 const { book } = await import('#page/rules/rulebook.js');
 const { askForSeries, columnsOf, measuresOf, narrowed, stairsOf, totalOf } = await import('#page/history/series.js');
-const { state } = await import('#page/common/state.js');
 const { duration, shortClock, tickLabel } = await import('#page/common/time.js');
 const { loadVisits } = await import('#page/history/visits.js');
 
@@ -42,13 +41,17 @@ describe('range.js', () => {
     });
 
     it('should shorten the range around the time that the user looks at, and keep the hour on another day', () => {
-        const { element, show } = rangePicker(() => at('08:30'));
+        let chosen;
+        const { element, show } = rangePicker(
+            () => at('08:30'),
+            (range) => (chosen = formatRange(range)),
+        );
         const choose = (selector, value) => Object.assign(element.querySelector(selector), { value }).onchange();
         show(DAY);
         choose('select', 'Hour');
-        assert.equal(state.range, '2017-03-21T07:00Z/2017-03-21T08:00Z');
+        assert.equal(chosen, '2017-03-21T07:00Z/2017-03-21T08:00Z');
         choose('[type=date]', '2017-07-01');
-        assert.equal(state.range, '2017-07-01T06:00Z/2017-07-01T07:00Z');
+        assert.equal(chosen, '2017-07-01T06:00Z/2017-07-01T07:00Z');
     });
 });
 

@@ -19,8 +19,8 @@ import { messageOf, number, required } from '../common/values.js';
  */
 
 /**
- * With the header `End-Mark`, the console appends this character to a whole file. The page cannot rely on HTTP to report
- * a cut body, because a proxy that speaks HTTP/1.0 takes a closed connection for the end.
+ * With the header `End-Mark`, the console appends this character to a whole file. The page cannot rely on HTTP to
+ * report a cut body, because a proxy that speaks HTTP/1.0 takes a closed connection for the end.
  */
 const END_MARK = '\u0004';
 

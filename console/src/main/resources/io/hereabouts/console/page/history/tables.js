@@ -29,7 +29,7 @@ const TABLES = [
     {
         name: 'Series',
         path: 'history/series',
-        hint: 'One row for each entity and step, with the count, mean, minimum, maximum and sum of each field.',
+        hint: 'One row for each entity and step, with statistics of each field. Separate several fields by commas.',
     },
     {
         name: 'Daily sheet',
@@ -55,7 +55,7 @@ function seriesOptions(payloads) {
     );
     step.value = String(STEPS['1 hour']);
     return {
-        element: h('div.fields', h('label', 'Fields, separated by commas', fields), h('label', 'Step', step)),
+        element: h('div.fields', h('label', 'Fields', fields), h('label', 'Step', step)),
         isValid: () => fields.reportValidity(),
         query: () => ({ by: 'entity', step: step.value, field: fields.value.split(',').map((each) => each.trim()) }),
     };
