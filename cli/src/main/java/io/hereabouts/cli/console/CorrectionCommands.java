@@ -91,6 +91,12 @@ final class CorrectionCommands {
         @Option(names = "--dry-run", description = "show what would be deleted, and delete nothing")
         private boolean dryRun;
 
+        private JsonNode send(String method, String url, String body) throws Exception {
+            JsonNode answer = console.send(method, url, body);
+            answer.path("warnings").forEach(warning -> findings.warn(warning.asText()));
+            return answer;
+        }
+
         /** Describes what the console's answer is about, as the object of a sentence. */
         abstract String subject(JsonNode answer);
 
@@ -107,7 +113,7 @@ final class CorrectionCommands {
             }
             String url = path + ConsoleClient.query(query) + (query.isEmpty() ? "" : "&") + "dryRun=";
             if (dryRun || !confirmation.isGiven()) {
-                JsonNode plan = console.send(method, url + true, body);
+                JsonNode plan = send(method, url + true, body);
                 if (dryRun) {
                     return findings.report(plan, List.of("would " + verb + " " + subject(plan), note), true);
                 }
@@ -115,7 +121,7 @@ final class CorrectionCommands {
                     throw new FailedException("nothing was deleted");
                 }
             }
-            JsonNode answer = console.send(method, url + false, body);
+            JsonNode answer = send(method, url + false, body);
             boolean isDone = answer.path("done").asBoolean();
             if (!isDone) {
                 findings.warn("the history is not up to date yet. The request is stored in Kafka, and is completed in"

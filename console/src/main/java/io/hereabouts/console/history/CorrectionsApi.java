@@ -152,6 +152,10 @@ final class CorrectionsApi {
         List<String> ids = Lists.transform(selected.all(), EntityId::value);
         ObjectNode answer = JsonNodeFactory.instance.objectNode().put("entities", ids.size());
         ids.stream().limit(EXAMPLES).forEach(answer.putArray("examples")::add);
+        ArrayNode warnings = answer.putArray("warnings");
+        if (ids.isEmpty() || selected.history().ids(range, "", 1).items().isEmpty()) {
+            warnings.add("nothing is recorded for this selection in this range; check the spelling and the dates");
+        }
         if (request.flag("dryRun")) {
             return answer.put("done", false);
         }

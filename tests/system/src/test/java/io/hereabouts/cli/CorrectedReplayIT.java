@@ -136,6 +136,9 @@ final class CorrectedReplayIT {
                             .toList(),
                     live);
 
+            assertThat(run("history erase TE0O2 --day 2024-03-30 --dry-run").err())
+                    .contains("nothing is recorded");
+
             history("undo --yes " + first);
             awaitTable(correct.subList(0, 1), live);
             assertThat(raised()).isEqualTo(1);
