@@ -58,7 +58,7 @@ final class BackupIT {
             new HashMap<>(Map.of("kafka.port", "0", "mqtt.port", "0", "console.port", "0", "topics.partitions", "1"));
 
     @Test
-    void shouldRestoreTheDataDirectoryOfUpAndKeepItPrivate() throws Exception {
+    void shouldRestoreAllThatUpHadAcknowledgedBeforeABackupUnderLoad() throws Exception {
         Path data = directory.resolve("data");
         Path restored = directory.resolve("another place/data");
         Path archive = directory.resolve("backup.tar.zst");
