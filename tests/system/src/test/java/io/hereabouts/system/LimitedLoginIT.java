@@ -213,7 +213,7 @@ class LimitedLoginIT {
                 "listDays listDaysOfNeighborhood history/days?timeZone="
                         + atNoon.getId().replace("+", "%2B") + "&",
                 "getSeries getNeighborhoodSeries history/series?by=entity&field=speed&field=rivalLoad&step=86400&",
-                "getSeries getNeighborhoodSeries history/series?field=speed&step=86400&",
+                "getSeries getNeighborhoodSeries history/series?field=speed&step=86400&bbox=13,52,14,53&",
                 "listVisits listVisitsOfNeighborhood history/visits?",
                 "listEvents listEventsOfNeighborhood events?",
                 "listEntitiesInArea listEntitiesInAreaOfNeighborhood history/entities?bbox=13,52,14,53&")) {
@@ -474,7 +474,7 @@ class LimitedLoginIT {
                 }
             }
         }
-        assertThat(answers).hasSize((int) allRequests.lines().count());
+        assertThat(answers).hasSize((int) allRequests.lines().distinct().count());
         return answers;
     }
 
