@@ -1,11 +1,14 @@
 package io.hereabouts.cli.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.console.export.Export;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -61,12 +64,15 @@ final class OutputOption {
             write(format, first, rest, spec.commandLine().getOut(), "standard output");
             return;
         }
-        // A rename would replace a device or a link, such as /dev/stdout, instead of writing to it.
-        boolean isRenamed =
-                Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.exists(file, LinkOption.NOFOLLOW_LINKS);
-        Path written = isRenamed ? Path.of(file + "." + ProcessHandle.current().pid() + ".incomplete") : file;
+        // A rename would replace a device or a link instead of writing to it. /dev/stdout can be a link to a file.
+        Path target = Files.isRegularFile(file) && !file.startsWith("/dev") ? file.toRealPath() : file;
+        boolean isRenamed = Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+                || !Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+        Path written =
+                isRenamed ? Path.of(target + "." + ProcessHandle.current().pid() + ".incomplete") : target;
         try {
-            BufferedWriter bytes = Files.newBufferedWriter(written);
+            // Files.newBufferedWriter would fail on half of a surrogate pair, which JSON allows.
+            BufferedWriter bytes = new BufferedWriter(new OutputStreamWriter(Files.newOutputStream(written), UTF_8));
             if (isRenamed) {
                 written.toFile().deleteOnExit();
             }
@@ -74,7 +80,7 @@ final class OutputOption {
                 write(format, first, rest, new PrintWriter(bytes), file.toString());
             }
             if (isRenamed) {
-                Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+                Files.move(written, target, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {
             throw new FailedException(

@@ -69,6 +69,28 @@ class OutputOptionTest {
         assertThat(directory.toFile().list()).containsExactly("table.csv");
     }
 
+    @Test
+    void shouldReplaceTheTargetOfALinkOnlyWithAWholeExport(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("table.csv"), "old");
+        Path link = Files.createSymbolicLink(directory.resolve("latest.csv"), file);
+
+        assertThatThrownBy(() -> write(BROKEN, "-o", link.toString())).hasMessage("the console has stopped");
+        assertThat(file).hasContent("old");
+
+        write(_ -> page("b", null), "-o", link.toString());
+        assertThat(link).isSymbolicLink();
+        assertThat(file).content().startsWith("entity,");
+    }
+
+    @Test
+    void shouldExportATextWithHalfOfASurrogatePair(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("table.csv");
+
+        write(_ -> page("caf" + Character.highSurrogate(0x1F600), null), "-o", file.toString());
+
+        assertThat(file).content().contains(",a,caf?,");
+    }
+
     private void write(Export.Source rest, String... arguments) throws Exception {
         Exporting command = new Exporting();
         new CommandLine(command)

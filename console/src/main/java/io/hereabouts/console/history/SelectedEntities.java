@@ -36,7 +36,7 @@ final class SelectedEntities {
     private static final int BATCH_SIZE = 200;
     private static final int MAX_AT_ONCE = 250_000;
 
-    /** @param standsInArea whether the world model places the entity in the area, as it does a fixed sensor */
+    /** @param standsInArea whether the world model places the entity in the area, and it has no fix in the range */
     record Member(EntityId id, boolean standsInArea) {}
 
     /** @param last the id after which the next batch begins; null if there is none */
@@ -132,15 +132,18 @@ final class SelectedEntities {
     }
 
     /** Returns those of some entities that meet all conditions except the area. */
-    List<Member> membersAmong(List<EntityId> ids) throws WorldUnavailableException {
+    List<Member> membersAmong(List<EntityId> ids) throws HistoryException, WorldUnavailableException {
         Map<EntityId, PhysicalEntity> physical =
                 selection.category() == null && !selection.testsFixedPlaces() ? Map.of() : parser.lookUp(ids);
         List<Member> members = new ArrayList<>();
         for (EntityId id : ids) {
             PhysicalEntity each = physical.get(id);
             if (history.isAbout(id) && selection.accepts(id.value(), each)) {
-                members.add(
-                        new Member(id, selection.testsFixedPlaces() && each != null && selection.placesInArea(each)));
+                boolean standsInArea = selection.testsFixedPlaces()
+                        && each != null
+                        && selection.placesInArea(each)
+                        && history.track(id, range, null, 1).items().isEmpty();
+                members.add(new Member(id, standsInArea));
             }
         }
         return members;
@@ -168,7 +171,8 @@ final class SelectedEntities {
     }
 
     /** Like {@link #among}, for rows whose entities are known to have been in the area. */
-    <T> List<T> amongThoseInArea(List<T> rows, Function<T, String> entityOf) throws WorldUnavailableException {
+    <T> List<T> amongThoseInArea(List<T> rows, Function<T, String> entityOf)
+            throws HistoryException, WorldUnavailableException {
         Set<String> ids = membersAmong(idsOf(rows, entityOf)).stream()
                 .map(member -> member.id().value())
                 .collect(Collectors.toSet());

@@ -205,6 +205,19 @@ abstract class HistoryExportContract {
     }
 
     @Test
+    void shouldNotSelectAVehicleByItsPointInTheWorldModel() throws Exception {
+        String feature = "{'type':'Feature','categories':['lorry'],'geometry':{'type':'Point','coordinates':[40,1]}}";
+        assertThat(api.send("PUT", "entities/lorry/1", feature).statusCode()).isLessThan(300);
+        try {
+            for (String list : List.of("history/days?", "history/visits?", "history/messages?")) {
+                assertThat(entities(list + "bbox=39,0,41,2&" + RANGE)).isEmpty();
+            }
+        } finally {
+            api.send("DELETE", "entities/lorry%2F1", "");
+        }
+    }
+
+    @Test
     void shouldGiveEachVehicleARowForEachLocalDay() throws Exception {
         List<String> metres = get(
                         "history/series?entity=lorry/1&kind=distance&step=86400&timeZone=Europe/Berlin&" + RANGE)
