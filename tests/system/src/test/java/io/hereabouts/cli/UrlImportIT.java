@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -336,6 +337,7 @@ class UrlImportIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDeleteTheDownloadOfAKilledCommandWithTheNextDownload(@TempDir Path temporary) throws Exception {
         List<String> options = List.of("-Djava.io.tmpdir=" + temporary);
         String endless = serve("mills", exchange -> exchange.sendResponseHeaders(200, 0));

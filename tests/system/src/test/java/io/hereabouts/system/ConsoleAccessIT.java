@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,7 @@ class ConsoleAccessIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveTheMapTheWholeFrameAndFollowTheVehicleInItsUrl() throws Exception {
         start("https", CONSOLE_HOST, "/gps/", /* removesPath= */ false);
 
@@ -227,6 +229,7 @@ class ConsoleAccessIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldOfferANewTabIfAFrameCannotKeepItsLogin() throws Exception {
         start("http", CONSOLE_HOST, "/gps/", /* removesPath= */ false);
 

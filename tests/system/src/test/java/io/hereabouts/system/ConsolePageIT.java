@@ -132,6 +132,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTurnThePagesOfClientsAndSubscriptions() {
         try (Started clients = new Started()) {
             List<MqttTestClient> all = IntStream.range(10, 36)
@@ -337,6 +338,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldBuildTwoStagesByClickingAndShowWhatIsPublishedInThem() {
         openAs("admin", "Subscribe");
         browser.sees(0.02, -0.005, ROAD);
@@ -443,6 +445,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldShowTheLatestStateWithoutASubscriptionAndKeepTheCardCurrent() {
         String payload = "{\"speed\": 57, \"door\": {\"state\": \"" + MARKUP + "\"}}";
         fix("van/1", "POINT (0.02 0.02)", "2026-05-04T12:00:00Z", payload);
@@ -467,6 +470,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepValuesAndColorsAfterAHeartbeatAndShowTheAgeOfEachField() {
         String earlier = Instant.now().minus(Duration.ofMinutes(150)).toString();
         openAs("admin", "Subscribe");
@@ -495,6 +499,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the rules")
+    @Tag("slow")
     void shouldSaveAnAlarmOutsideGeofencesAndOneThatClearsWithoutAValue() throws Exception {
         api.expect(
                 200,
@@ -810,6 +815,7 @@ class ConsolePageIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDrawTheStandingMessagesThatHaveAGeofence() throws Exception {
         String square = "((%1$s 0.012, %2$s 0.012, %2$s 0.016, %1$s 0.016, %1$s 0.012))";
         String islands =

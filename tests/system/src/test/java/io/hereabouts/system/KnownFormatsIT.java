@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -200,6 +201,7 @@ class KnownFormatsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldOfferToEditButNotToAcceptARuleForALargeListOfAnUnknownFormat() throws Exception {
         String feed = IntStream.range(0, 2_000)
                 .mapToObj("\"P%d\": {\"lat\": 49.4, \"lon\": 8.6, \"free\": 3}"::formatted)
