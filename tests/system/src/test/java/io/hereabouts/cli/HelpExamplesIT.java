@@ -147,6 +147,8 @@ class HelpExamplesIT {
         run("state", "13.4,52.5");
         run("history", "1 fix");
         run("history track", "<trkpt ");
+        run("history messages", "0 messages");
+        run("history days", "0 days");
         run("history visits", "0 visits");
         run("history entities", "van/7");
         run("history series", "1 step");
