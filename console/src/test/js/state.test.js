@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { history, location, navigate } from './window.js';
-import { replace, state, subscription, update, userProperties, watch } from '#page/common/state.js';
+import { session } from '#page/common/api.js';
+import { replace, restore, state, subscription, update, userProperties, watch } from '#page/common/state.js';
 import { isPlainObject } from '#page/common/values.js';
 
 const loaded = { ...state };
@@ -26,6 +27,24 @@ describe('state.js', () => {
     it('should write neither defaults nor the running subscription to the URL', () => {
         update({ view: 'world', topic: '#', live: '1' });
         assert.equal(location.hash, '#view=world');
+    });
+
+    it('should give a view back only to the user who has chosen it, also with Back', async () => {
+        const loadAs = (user) => {
+            session.user = user;
+            restore();
+            return [state.entity, location.hash];
+        };
+        loadAs('alice');
+        update({ view: 'now', entity: 'van1' });
+        update({ entity: 'van2' });
+        assert.deepEqual(loadAs(null), ['', '']);
+        assert.deepEqual(loadAs('alice'), ['van2', '#entity=van2']);
+        assert.deepEqual(loadAs('bob'), ['', '']);
+        await navigate(() => history.back());
+        assert.deepEqual([state.entity, location.hash], ['', '']);
+        await navigate(() => (location.hash = '#entity=linked'));
+        assert.equal(state.entity, 'linked');
     });
 
     it('should call a listener at once, and then only if one of its keys changes', () => {

@@ -11,9 +11,6 @@ import { abandonUnsaved, hasUnsaved } from './common/unsaved.js';
 
 const LOGOUT_MILLIS = 10_000;
 
-/** The fragment with which the page was loaded. In a frame, the page around it has chosen that fragment. */
-const firstFragment = location.hash;
-
 /** `isLeaving` is true during a logout or a reload, and `isAsking` while the dialog for a new login is open. */
 const page = { isLeaving: false, isAsking: false };
 
@@ -55,7 +52,7 @@ export function logIn() {
 function startOver() {
     page.isLeaving = true;
     abandonUnsaved();
-    restart(session.embedded ? firstFragment : '');
+    restart();
 }
 
 async function logOut() {

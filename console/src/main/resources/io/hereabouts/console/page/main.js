@@ -4,7 +4,7 @@ import { get, session, settled, statusOf } from './common/api.js';
 import './common/clicks.js';
 import { $, findAll } from './common/dom.js';
 import { logIn, showUser } from './login.js';
-import { replace, state, update, watch } from './common/state.js';
+import { replace, restore, state, update, watch } from './common/state.js';
 import { messageOf, required } from './common/values.js';
 
 /** Returns the views that work with the user's permissions and grants. The first one is the default. */
@@ -76,6 +76,7 @@ try {
     // A proxy that decodes paths answers `embed%2F` with the page that may be framed. The relative URLs of that page
     // would then lead to the API that can write.
     if (window !== top && !session.embedded) throw new Error('Only embed/ works in a frame, so correct its URL.');
+    restore();
     if (session.embedded) {
         document.body.classList.add('embedded');
         $('user').before($('now-warning'));

@@ -1,6 +1,7 @@
 // The page's state, such as the view, the map position and the subscription. It is stored in the URL's fragment, so a
 // link restores it, and browsers do not send it to the server.
 
+import { session } from './api.js';
 import { parseForeign } from './values.js';
 
 /** @import { Draft } from '../builder/draft.js' */
@@ -43,6 +44,36 @@ const STEPS = ['view', 'entity'];
  */
 const SUBSCRIPTION = ['topic', 'qos', 'json', 'location'];
 
+/**
+ * The state of an entry in the browser's history. It outlives a reload, and a link has none.
+ *
+ * @typedef {object} Entry
+ * @property {string} user who was the last to be logged in here
+ * @property {string} fragment that user's state
+ * @property {string} first the fragment with which the page was first loaded
+ */
+
+/** @returns {Entry | null} */
+const entry = () => history.state;
+
+const firstFragment = entry()?.first ?? location.hash;
+
+/** Returns the fragment for a new user. In a frame, the page around it has chosen that fragment. */
+const freshFragment = () => (session.embedded ? firstFragment : '');
+
+/** @param {string} fragment begins with `#`, or is empty */
+const urlWith = (fragment) => location.pathname + location.search + fragment;
+
+/**
+ * Puts a fragment in the URL, and notes whose it is.
+ *
+ * @param {string} fragment
+ */
+function write(fragment) {
+    const { user } = session;
+    history.replaceState(user ? { user, fragment, first: firstFragment } : entry(), '', urlWith(fragment));
+}
+
 /** @type {{keys: (keyof State)[], listener: () => unknown}[]} */
 const listeners = [];
 /** @type {number | undefined} */
@@ -67,7 +98,7 @@ export function update(changes) {
     const isStep = STEPS.some((key) => key in changes && changes[key] !== state[key]);
     if (isStep) {
         save();
-        history.pushState(null, '');
+        history.pushState(entry(), '');
     }
     replace(changes);
 }
@@ -90,19 +121,15 @@ function save() {
     clearTimeout(saving);
     saving = undefined;
     const linked = keysOf(state).filter((key) => key !== 'live' && state[key] !== DEFAULTS[key]);
-    history.replaceState(null, '', `#${new URLSearchParams(linked.map((key) => [key, state[key]]))}`);
+    write(`#${new URLSearchParams(linked.map((key) => [key, state[key]]))}`);
 }
 
-/**
- * Loads the page afresh with another fragment, which is all that remains of the state.
- *
- * @param {string} fragment begins with `#`, or is empty
- */
-export function restart(fragment) {
+/** Loads the page afresh, without anything that the user has chosen. */
+export function restart() {
     // `saving` keeps a value from now on, so that a late change, such as a move of the map, is not saved.
     clearTimeout(saving);
     saving = 0;
-    history.replaceState(null, '', location.pathname + location.search + fragment);
+    history.replaceState(null, '', urlWith(freshFragment()));
     location.reload();
 }
 
@@ -117,11 +144,20 @@ export function watch(keys, listener) {
     listener();
 }
 
-// Back and Forward keep a running subscription, unless they lead to a state with a different subscription.
-addEventListener('popstate', () => {
+/**
+ * Takes the state from the current entry of the browser's history, once `session` is known. The state of a user whose
+ * login has ended is removed from the URL, and comes back only if the same user logs in.
+ */
+export function restore() {
+    const last = entry();
+    if (last && last.user === session.user) write(last.fragment);
+    else write(last?.fragment === location.hash ? freshFragment() : location.hash);
     const linked = read();
+    // Back and Forward keep a running subscription, unless they lead to a state with a different subscription.
     replace({ ...linked, live: SUBSCRIPTION.every((key) => linked[key] === state[key]) ? state.live : '' });
-});
+}
+
+addEventListener('popstate', restore);
 
 /**
  * Returns the user properties of the subscription in the page's state, with the neighborhood as an object.
