@@ -2,6 +2,7 @@
 
 import { session } from '../common/api.js';
 import { $, h, patch } from '../common/dom.js';
+import { HeldRows } from './heldrows.js';
 import { inspect } from '../card/inspector.js';
 import { fieldSummary } from '../common/overview.js';
 import { stateValues } from '../common/readings.js';
@@ -14,9 +15,6 @@ import { count, number } from '../common/values.js';
 
 const PAGE = 100;
 const MAX_LISTED = 1000;
-
-/** For this long after the pointer has moved over the list, the user may be about to click a row. */
-const AIMING_MILLIS = 1500;
 
 /**
  * Returns the time to display for an entity: that of its fix, or else of its newest payload. After a replay, it can be
@@ -67,9 +65,10 @@ export class EntityList {
     limit = PAGE;
 
     #refresh;
-    #aimedAt = -Infinity;
-    /** @type {StateFeature[]} */
-    #rows = [];
+    /** @type {Overview | null} */
+    #overview = null;
+    /** @type {HeldRows<StateFeature>} */
+    #held = new HeldRows(() => this.#overview && this.#render(this.#overview));
 
     /** @param {() => unknown} refresh requests the list again */
     constructor(refresh) {
@@ -78,23 +77,23 @@ export class EntityList {
 
     /** Keeps the rows in their places for a moment, because the pointer is moving over them. */
     hold() {
-        this.#aimedAt = performance.now();
+        this.#held.hold();
     }
 
     /** Prepares the list for another search, whose results replace the rows at once. */
     restart() {
         this.limit = PAGE;
-        this.#aimedAt = -Infinity;
+        this.#held.release();
     }
 
     /** Returns the entities that the list shows. */
     get rows() {
-        return this.#rows;
+        return this.#held.rows;
     }
 
     /** Removes the rows and the counts, which belong to another time. */
     clear() {
-        this.#rows = [];
+        this.#held.clear();
         for (const id of ['now-count', 'now-list']) patch($(id));
         patch($('now-alarmed-count'), 'Only with alarm');
         patch($('now-silent-count'), 'Only silent');
@@ -102,10 +101,14 @@ export class EntityList {
     }
 
     /** @param {Overview} overview */
-    show({ entities, silent, alarmed, matches, list }) {
-        const held = performance.now() - this.#aimedAt < AIMING_MILLIS ? this.#rows : [];
-        // A Map keeps the place of a key whose value is replaced, and puts a new key last.
-        this.#rows = [...new Map([...held, ...list].map((each) => [each.id, each])).values()].slice(0, this.limit);
+    show(overview) {
+        this.#overview = overview;
+        this.#held.update(overview.list, this.limit);
+        this.#render(overview);
+    }
+
+    /** @param {Overview} overview */
+    #render({ entities, silent, alarmed, matches, list }) {
         const more = () => {
             this.limit += PAGE;
             this.#refresh();
@@ -121,7 +124,7 @@ export class EntityList {
         patch($('now-silent-count'), `Only silent (${number(silent)})`);
         patch(
             $('now-list'),
-            this.#rows.map(row),
+            this.rows.map(row),
             entities === 0
                 ? shownTime == null && nothingYet()
                 : matches === 0 && h('p.empty', 'No entity that has published matches.'),
