@@ -38,6 +38,11 @@ final class EventEndpoints {
 
     private static final int MAX_PER_RULE = 1_000;
 
+    /** The most events of a page with whole payloads, each of which can have 64 KiB. */
+    private static final int MAX_WHOLE_PAYLOADS = 100;
+
+    private static final String PAYLOAD = "payload";
+
     /** The members of an event over MQTT that a {@link RecordedEvent} lacks, and that every reader may see. */
     private static final Set<String> PLAIN_MEMBERS = Set.of("collection", "initial", "neverHeard", "until");
 
@@ -131,7 +136,12 @@ final class EventEndpoints {
             answer.warnIfEmpty(() -> misspellings.ofEntity(request, "entity", events.entity()));
             answer.warnIfEmpty(() -> unknownRule(request, history, "rule", events.rule()));
         }
-        answer.send(() -> readable.eventCoverage(expected, parameters.now()), (after, limit) -> {
+        boolean hasWholePayloads = request.flag("wholePayloads");
+        Set<String> wanted = Sets.union(
+                request.caller().may(Permission.READ_WORLD) ? ALL_MEMBERS : PLAIN_MEMBERS,
+                hasWholePayloads ? Set.of(PAYLOAD) : Set.of());
+        answer.send(() -> readable.eventCoverage(expected, parameters.now()), (after, asked) -> {
+            int limit = hasWholePayloads ? Math.min(asked, MAX_WHOLE_PAYLOADS) : asked;
             HistoryPage<ListedEvent> page =
                     history.events(events, Pages.cursor(after), parameters.has("q") ? SEARCHED_EVENTS : limit);
             List<ListedEvent> read = page.items();
@@ -146,8 +156,7 @@ final class EventEndpoints {
                     .filter(each -> search.test(searchedText(each.event(), names)))
                     .toList();
             List<ListedEvent> listed = found.subList(0, Math.min(limit, found.size()));
-            Map<ListedEvent, ObjectNode> members = history.membersOf(
-                    listed, request.caller().may(Permission.READ_WORLD) ? ALL_MEMBERS : PLAIN_MEMBERS);
+            Map<ListedEvent, ObjectNode> members = history.membersOf(listed, wanted);
             Pages.Items items = Pages.Items.of(
                     new HistoryPage<>(listed, found.size() > limit),
                     listed,
@@ -180,6 +189,7 @@ final class EventEndpoints {
                 .<ObjectNode>valueToTree(event)
                 .putNull("collection")
                 .<ObjectNode>setAll(members)
+                .put(PAYLOAD, members.has(PAYLOAD) ? members.get(PAYLOAD).toString() : event.payload())
                 .put("entityName", names.get(event.entity()))
                 .put("geofenceName", names.get(Objects.toString(event.geofence(), "")));
     }

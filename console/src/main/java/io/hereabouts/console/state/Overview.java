@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * on the map. Answering it scans all {@link VisibleStates}, but the size of the response does not depend on the
  * number of entities.
  *
- * @param search tests the id and name of an entity, or its payloads; null to list all entities
+ * @param search is looked for in the id and name of an entity, or its payloads; null to list all entities
  * @param map the requested content of the map. If null, the response has no markers, but the bounding box of the
  *     largest cluster of entities.
  * @param paging the requested page of the list
  * @param hasNames whether the user may see and search the names that entities have in the world model
  */
 record Overview(
-        @Nullable Predicate<String> search,
+        @Nullable TextSearch search,
         StatusFilter status,
         @Nullable Markers map,
         Paging paging,
@@ -75,12 +74,16 @@ record Overview(
         List<StateRow> visible = new ArrayList<>();
         int entities = 0;
         int matches = 0;
+        StateRow exact = null;
         for (StateRow row : states.rowsFrom("")) {
             entities++;
-            if (!status.accepts(row) || (search != null && !search.test(searched.apply(row)))) {
+            if (!status.accepts(row) || (search != null && !search.words().test(searched.apply(row)))) {
                 continue;
             }
             matches++;
+            if (isBetterMatch(row, exact)) {
+                exact = row;
+            }
             // One more entity than the limit is kept, because the next page begins there.
             if ((listed.size() <= paging.limit() || LIST_ORDER.compare(row, listed.last()) < 0)
                     && !isOnEarlierPage(row)) {
@@ -100,6 +103,7 @@ record Overview(
                 .put("silent", totals.silent())
                 .put("alarmed", totals.alarmed())
                 .put("matches", matches)
+                .put("exact", exact == null ? null : exact.id())
                 .put(
                         "next",
                         listed.size() > paging.limit()
@@ -112,6 +116,19 @@ record Overview(
             map.write(visible, row -> feature(row, false), answer);
         }
         return answer;
+    }
+
+    /**
+     * Returns whether the id or the name of a row is the search text, and the row is preferred to the best such row so
+     * far. The id as it was typed wins, and otherwise the first row of the list.
+     */
+    private boolean isBetterMatch(StateRow row, @Nullable StateRow best) {
+        if (search == null || (best != null && best.id().equals(search.text()))) {
+            return false;
+        }
+        String name = hasNames ? row.name() : null;
+        return (search.whole().test(row.id()) || (name != null && search.whole().test(name)))
+                && (best == null || row.id().equals(search.text()) || LIST_ORDER.compare(row, best) < 0);
     }
 
     private boolean isOnEarlierPage(StateRow row) {

@@ -3,7 +3,6 @@ package io.hereabouts.console.state;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.world.EntitiesApi;
-import io.hereabouts.console.world.EntitySearch;
 import io.hereabouts.runtime.http.BoundingBox;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.security.Permission;
@@ -36,7 +35,7 @@ public final class OverviewApi {
     private Object overview(Request request) throws Exception {
         String bbox = request.query("bbox");
         Overview overview = new Overview(
-                request.query("q").isBlank() ? null : EntitySearch.matcher(EntitiesApi.searchText(request)),
+                request.query("q").isBlank() ? null : TextSearch.of(EntitiesApi.searchText(request)),
                 new StatusFilter(request.flag("silent"), request.flag("alarmed")),
                 bbox.isEmpty()
                         ? null

@@ -80,15 +80,16 @@ final class Upload {
      *
      * @param step {@code receiving}, {@code reading} or {@code writing}
      * @param done the completed fraction of that step, from 0 to 1
+     * @param busy whether a preview or an import is running, or is waiting for its turn
      */
-    record Progress(String step, double done) {}
+    record Progress(String step, double done, boolean busy) {}
 
     private final String owner;
     private final String name;
     private final long size;
     private final Path file = TemporaryFiles.createFile(TemporaryFiles.DIRECTORY, "upload");
     private final AtomicReference<Object> currentReading = new AtomicReference<>(new Object());
-    private volatile Progress progress = new Progress("receiving", 0);
+    private volatile Progress progress = new Progress("receiving", 0, /* busy= */ false);
     private volatile @Nullable Charset declaredCharset;
     private long received;
     private boolean unpacked;
@@ -144,7 +145,7 @@ final class Upload {
             throw e;
         }
         received += part.length;
-        progress = new Progress("receiving", (double) received / size);
+        progress = new Progress("receiving", (double) received / size, /* busy= */ false);
     }
 
     /**
@@ -265,7 +266,7 @@ final class Upload {
     Reading newReading(LongSupplier cpuTime) {
         Reading reading = new Reading(cpuTime);
         currentReading.set(reading);
-        progress = new Progress("reading", 0);
+        progress = new Progress("reading", 0, /* busy= */ true);
         return reading;
     }
 
@@ -307,7 +308,7 @@ final class Upload {
             position = bytes;
             // The position starts again at 0 after the sample for the guess has been read.
             endOfLastFeature = Math.min(endOfLastFeature, position);
-            progress = new Progress("reading", (double) bytes / Math.max(1, of));
+            progress = new Progress("reading", (double) bytes / Math.max(1, of), /* busy= */ true);
             if (limitsFeatures && position - endOfLastFeature > MAX_FEATURE_BYTES) {
                 throw new HttpStatusException(
                         413,
@@ -361,7 +362,14 @@ final class Upload {
 
         void beginWriting() {
             requireCurrent();
-            progress = new Progress("writing", 0);
+            progress = new Progress("writing", 0, /* busy= */ true);
+        }
+
+        /** Reports that the pass is over, so that a client whose answer was lost can stop waiting. */
+        void end() {
+            if (equals(currentReading.get())) {
+                progress = new Progress(progress.step(), progress.done(), /* busy= */ false);
+            }
         }
 
         private void requireTimeLeft() {

@@ -220,8 +220,7 @@ public final class UploadsApi implements AutoCloseable {
 
     private <T> T read(Upload upload, ImportChoices given, Caller caller, Use<T> use) throws Exception {
         Upload.Reading reading = upload.newReading();
-        Shares.Permit permit = readings.acquire(caller.owner());
-        try (permit) {
+        try (Shares.Permit _ = readings.acquire(caller.owner())) {
             ImportChoices declared = given.withDeclared(upload.declaredCharset());
             ImportGuess guess = ImportGuess.of(upload.content(), upload.name(), declared, reading);
             if (guess.format() == Format.OTHER) {
@@ -235,6 +234,8 @@ public final class UploadsApi implements AutoCloseable {
             throw new HttpStatusException(422, upload.explain(e));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(400, String.valueOf(e.getMessage()));
+        } finally {
+            reading.end();
         }
     }
 

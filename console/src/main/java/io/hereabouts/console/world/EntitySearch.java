@@ -159,10 +159,21 @@ public final class EntitySearch {
         }
         List<String> words = new Query(search).words;
         return text -> {
-            boolean isAscii = text.chars().allMatch(letter -> letter < 0x80);
-            String folded = isAscii ? text.toLowerCase(Locale.ROOT) : fold(text + "\n" + withoutUmlauts(text));
+            String folded = isAscii(text) ? text.toLowerCase(Locale.ROOT) : fold(text + "\n" + withoutUmlauts(text));
             return words.stream().allMatch(folded::contains);
         };
+    }
+
+    /** Returns a predicate that tests whether a text is equal to {@code search}, ignoring case and diacritics. */
+    public static Predicate<String> exactMatcher(String search) {
+        String folded = fold(search).strip();
+        return text -> isAscii(text)
+                ? text.equalsIgnoreCase(folded)
+                : fold(text).equals(folded) || fold(withoutUmlauts(text)).equals(folded);
+    }
+
+    private static boolean isAscii(String text) {
+        return text.chars().allMatch(letter -> letter < 0x80);
     }
 
     /**

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,18 @@ class OverviewTest {
                 .answer(table.visibleIn(EntityScope.ALL), WorkBudget.UNLIMITED);
         assertThat(ids(last.path("list"))).containsExactly("bus/10", "bus/100", "van/1", "air/1");
         assertThat(last.required("next").textValue()).isNull();
+    }
+
+    @Test
+    void shouldNameTheExactMatchWhereverItIsInTheList() throws Exception {
+        for (String id : List.of("airbus/12", "BUS/12", "bus/12", "büs/12", "bus/120")) {
+            write(id, fix(1, 2), List.of());
+        }
+
+        assertThat(Stream.of("bus/12", "Bus/12", "bues/12", "bus/1"))
+                .map(text ->
+                        overview(text, false, EARTH, 1, true).required("exact").textValue())
+                .containsExactly("bus/12", "BUS/12", "büs/12", null);
     }
 
     @Test
@@ -346,8 +359,9 @@ class OverviewTest {
         }
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(15, "too long");
 
-        assertThatThrownBy(() -> new Overview(text -> false, StatusFilter.ANY, map(EARTH), Paging.first(1), true)
-                        .answer(table.visibleIn(EntityScope.ALL), budget))
+        assertThatThrownBy(
+                        () -> new Overview(TextSearch.of("absent"), StatusFilter.ANY, map(EARTH), Paging.first(1), true)
+                                .answer(table.visibleIn(EntityScope.ALL), budget))
                 .hasMessage("too long");
         assertThat(new Overview(null, StatusFilter.ANY, map(EARTH), Paging.first(1), true)
                         .answer(table.visibleIn(EntityScope.ALL), budget)
@@ -358,7 +372,7 @@ class OverviewTest {
 
     private JsonNode overview(String text, boolean onlySilent, BoundingBox viewport, int limit, boolean hasNames) {
         return new Overview(
-                        each -> each.contains(text),
+                        TextSearch.of(text),
                         new StatusFilter(onlySilent, false),
                         map(viewport),
                         Paging.first(limit),

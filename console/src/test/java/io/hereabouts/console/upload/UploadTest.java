@@ -41,6 +41,26 @@ class UploadTest {
     }
 
     @Test
+    void shouldBeBusyOnlyUntilTheLatestPassHasEnded() throws Exception {
+        byte[] text = "id,lon,lat\na,1,2\n".getBytes(UTF_8);
+        Upload upload = new Upload("ada", "stops.csv", text.length);
+        try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);
+                UploadsApi api = new UploadsApi(world, world::apply)) {
+            upload.append(0, text);
+            Upload.Reading canceled = upload.newReading();
+            var _ = upload.newReading();
+            canceled.end();
+            assertThat(upload.progress().busy()).isTrue();
+
+            var _ = api.preview(upload, new ImportChoices(Map.of()), UploadFixtures.WRITER);
+
+            assertThat(upload.progress().busy()).isFalse();
+        } finally {
+            upload.delete();
+        }
+    }
+
+    @Test
     void shouldKeepStoredIdsWithoutShowingThemToACallerWhoMayNotRead() throws Exception {
         String rows = "name,lon,lat\nRose bed,1,1\nHerb bed,2,2\nPond side,3,3\nOld lawn,4,4\n";
         try (InMemoryWorld world = new InMemoryWorld(ResolutionLimits.DEFAULT);

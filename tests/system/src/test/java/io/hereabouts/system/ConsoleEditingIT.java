@@ -10,6 +10,7 @@ import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -168,7 +169,16 @@ class ConsoleEditingIT {
     void shouldReportAnImportAsDoneAfterItsAnswerWasLost(@TempDir Path directory) throws Exception {
         openAs("admin", "World");
         browser.sees("#categories", "zone");
+        Fault part = faults.delay("PATCH /api/uploads");
+        Fault preview = faults.delay("POST .*/preview");
         browser.drop(Files.writeString(directory.resolve("kiosks.csv"), "id,lon,lat\nk1,0.04,0.04\nk2,0.05,0.04\n"));
+        for (Fault hung : List.of(part, preview)) {
+            hung.awaitHit();
+            browser.skipWaiting(Duration.ofMinutes(3));
+            browser.sees("#import .error", "The console does not answer");
+            hung.end();
+            browser.press("#import .decision", "Try again");
+        }
 
         retry(faults.drop("POST .*/import"), "#import .decision", "Import 2 entities");
 
@@ -257,6 +267,19 @@ class ConsoleEditingIT {
         assertThat(browser.evaluate("document.querySelector('#entity').children.length"))
                 .isEqualTo("0");
         assertThat(browser.evaluate("location.hash")).doesNotContain("map=14");
+
+        // Without an edit, the page is loaded again, and gives its view back only to the same user.
+        for (String user : List.of("alice", "admin")) {
+            browser.follow(faults.url() + "#entity=van/alice/1");
+            browser.sees("#inspector", "van/alice/1");
+            endLogin();
+            browser.sees("#login", "Use your MQTT user name");
+            assertThat(browser.evaluate("location.hash")).isEmpty();
+            logIn(user);
+            browser.sees("#user", user);
+            assertThat(browser.evaluate("location.hash.includes('alice')"))
+                    .isEqualTo(String.valueOf(user.equals("alice")));
+        }
     }
 
     @Test

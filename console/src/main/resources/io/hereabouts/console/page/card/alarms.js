@@ -3,10 +3,10 @@
 import { get, session, settled } from '../common/api.js';
 import { h } from '../common/dom.js';
 import { fieldSummary } from '../common/overview.js';
-import { flatten, stateValues } from '../common/readings.js';
+import { flatten } from '../common/readings.js';
 import { book, loadRules, testedBy } from '../rules/rulebook.js';
 import { findRule } from '../rules/ruleset.js';
-import { atParameter, moment } from '../common/time.js';
+import { moment } from '../common/time.js';
 import { parseForeign } from '../common/values.js';
 
 /** @import { StateFeature } from '#api' */
@@ -16,6 +16,9 @@ import { parseForeign } from '../common/values.js';
 
 /** An event is recorded a moment after its alarm is raised. Beyond this many tries, it is looked for only seldom. */
 const QUICK_TRIES = 10;
+
+/** Only an administrator may read which fields a rule tests. Other users see up to this many fields instead. */
+const MAX_FIELDS = 40;
 
 /** @param {Alarm} alarm */
 const keyOf = ({ rule, geofence, since }) => JSON.stringify([rule, geofence, since]);
@@ -60,7 +63,7 @@ export class AlarmCauses {
         const [entity, time] = [this.#id, Date.parse(since)];
         const { events } = await get(
             'events',
-            { entity, rule, from: since, to: new Date(time + 1).toISOString() },
+            { entity, rule, from: since, to: new Date(time + 1).toISOString(), wholePayloads: true },
             signal,
         );
         const raised = events.find(
@@ -70,11 +73,8 @@ export class AlarmCauses {
         try {
             return raised.payload == null ? [] : flatten(parseForeign(raised.payload));
         } catch {
-            // The event has only the beginning of a long payload, but the message may have been recorded too.
-            const { features } = await get('state', { prefix: entity, limit: 1, ...atParameter(time) }, signal);
-            const payloads = features.find(({ id }) => id === entity)?.properties.payloads;
-            const fields = stateValues(payloads?.filter((each) => Date.parse(each.time) === time) ?? null);
-            return fields.length ? fields : undefined;
+            // The history keeps only the beginning of a payload that a database could not read as JSON.
+            return [];
         }
     }
 
@@ -88,7 +88,7 @@ export class AlarmCauses {
         const tested = fields.filter(([path]) => testedBy(alarm.rule).includes(path));
         /** @type {[string, unknown][]} */
         const lines = [
-            ['Raised by', fieldSummary(this.#id, tested.length ? tested : fields)],
+            ['Raised by', fieldSummary(this.#id, tested.length ? tested : fields, [], MAX_FIELDS)],
             ['Condition', raise],
             ['Clears if', clear],
         ];

@@ -15,6 +15,7 @@ import { entitiesAt, fit, geoJson, isInView, keepInSight, lonLat, map, mapZoom, 
 import { isOnCrowd, stackAt } from '../map/markers.js';
 import { movePublisher, publisher, sender } from './publisher.js';
 import { editStarted, mapClicked, timeShown, worldChanged } from '../common/signals.js';
+import { standingAt } from '../map/areas.js';
 import { standingHere } from './standing.js';
 import { state, update, watch } from '../common/state.js';
 import { MOVE_MILLIS, thingsInView } from '../map/things.js';
@@ -180,7 +181,7 @@ async function render(signal, { id, at, zoom, entities = [] }) {
         h('div.chips', card?.follow, entity && editButton(entity.id), alerts?.buttons),
         card?.activity.element,
         known ? [past, description] : [description, past],
-        at && standingHere(at, area),
+        at && standingHere(standingAt(at), area),
         area && sender(area),
         publisher(id, fix ? lonLat(fix) : entity?.geometry ? null : at),
         id && (known || !entity?.geometry) && forgetButton(id, close),

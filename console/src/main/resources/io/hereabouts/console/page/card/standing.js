@@ -1,10 +1,10 @@
 // The lists of retained messages on a card: those about a place, which can be cleared, and those at a position.
 
-import { get, latest, queryString, request, session } from '../common/api.js';
-import { standingAt } from '../map/areas.js';
+import { get, latest, queryString, session } from '../common/api.js';
 import { fill, h } from '../common/dom.js';
 import { until } from '../common/standing.js';
 import { now } from '../common/time.js';
+import { Writer } from '../common/writes.js';
 
 /** @import { RetainedMessage as Message } from '#api' */
 
@@ -16,13 +16,13 @@ const described = (message) =>
     h('div', h('div', message.preview), h('p.hint', [message.topic, until(message)].filter(Boolean).join(', ')));
 
 /**
- * Returns the list of the messages that the map draws at a position, or false if there are none.
+ * Returns the list of the messages at a position, or false if there are none.
  *
- * @param {number[]} at
+ * @param {Message[]} drawn the messages that the map draws there
  * @param {string | undefined} listed the place whose messages the card lists anyway
  */
-export function standingHere(at, listed) {
-    const messages = standingAt(at).filter(({ entity }) => entity !== listed);
+export function standingHere(drawn, listed) {
+    const messages = drawn.filter(({ entity }) => entity !== listed);
     return (
         messages.length > 0 && h('div.stack.standing-here', h('h3', 'Standing messages here'), messages.map(described))
     );
@@ -37,15 +37,20 @@ export function standingHere(at, listed) {
 export function standingMessages(place) {
     const element = h('div.stack.standing');
     /** @param {Error} error */
-    const failed = (error) => fill(element, h('p.error', `Cannot list or clear standing messages: ${error.message}`));
+    const failed = (error) => fill(element, h('p.error', `Cannot list standing messages: ${error.message}`));
 
-    /** @param {Message[]} messages */
-    function show(messages) {
+    const writer = new Writer();
+
+    /**
+     * @param {Message[]} messages
+     * @param {Error} [error] the failure of the last Clear
+     */
+    function show(messages, error) {
         /** @param {Message} message */
         const clear = ({ topic }) =>
-            request('DELETE', `retained?${queryString({ filter: topic, entity: place })}`).then(
+            writer.send('DELETE', `retained?${queryString({ filter: topic, entity: place })}`).then(
                 () => show(messages.filter((other) => other.topic !== topic)),
-                failed,
+                (failure) => show(messages, failure),
             );
         fill(
             element,
@@ -53,6 +58,7 @@ export function standingMessages(place) {
             messages.map((message) =>
                 h('div.row', described(message), h('button.once', { onclick: () => clear(message) }, 'Clear')),
             ),
+            error && h('p.error', error.message),
         );
     }
 

@@ -36,6 +36,13 @@ export class ApiError extends Error {
     }
 }
 
+/** Thrown if a response is missing, late or cut off. */
+export class NoAnswer extends Error {
+    constructor() {
+        super('The console does not answer. Check your network, and that it is running.');
+    }
+}
+
 /**
  * Returns the HTTP status of an error response, or undefined for any other failure.
  *
@@ -61,8 +68,8 @@ function requireLogin() {
 }
 
 /**
- * Sends a request to the API, and returns the response. It throws an ApiError for an error response, and a plain
- * Error if there is no response.
+ * Sends a request to the API, and returns the response. It throws an ApiError for an error response, and a
+ * NoAnswer if there is no response.
  *
  * @param {'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} method
  * @param {string} path
@@ -77,7 +84,7 @@ export async function request(method, path, body, signal, headers) {
             ? { body, headers }
             : { body: JSON.stringify(body), headers: { ...headers, 'Content-Type': 'application/json' } };
     const response = await fetch(`api/${path}`, { method, signal, ...json }).catch(() => {
-        throw new Error(NO_ANSWER);
+        throw new NoAnswer();
     });
     if (path === 'session') synchronize(response.headers.get('Date'));
     if (response.ok) return response;
@@ -85,8 +92,6 @@ export async function request(method, path, body, signal, headers) {
     const problem = await response.json().catch(() => ({ error: `${response.status} ${response.statusText}` }));
     throw new ApiError(response.status, problem);
 }
-
-const NO_ANSWER = 'The console does not answer. Check your network, and that it is running.';
 
 /** Without a timeout, a request could hang forever, for example when a phone changes networks. */
 const TIMEOUT_MILLIS = 20_000;
@@ -106,8 +111,16 @@ const HISTORY_TIMEOUT_MILLIS = 60_000;
  */
 export async function read(method, path, body, signal, headers) {
     const timeout = AbortSignal.timeout(path.startsWith('history/') ? HISTORY_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
-    const response = await request(method, path, body, signal ? AbortSignal.any([signal, timeout]) : timeout, headers);
-    const bytes = await response.arrayBuffer().catch(() => Promise.reject(new Error(NO_ANSWER)));
+    return whole(await request(method, path, body, signal ? AbortSignal.any([signal, timeout]) : timeout, headers));
+}
+
+/**
+ * Waits for the whole body of a response, and throws a NoAnswer if it is cut off.
+ *
+ * @param {Response} response
+ */
+export async function whole(response) {
+    const bytes = await response.arrayBuffer().catch(() => Promise.reject(new NoAnswer()));
     return new Response(bytes.byteLength ? bytes : null, response);
 }
 
@@ -176,7 +189,7 @@ export async function* liveLines(subscription, signal) {
     };
     const { body } = await inTime(request('POST', 'live', subscription, AbortSignal.any([signal, silence.signal])));
     const reader = required(body).pipeThrough(new TextDecoderStream()).getReader();
-    const next = () => inTime(reader.read()).catch(() => Promise.reject(new Error(NO_ANSWER)));
+    const next = () => inTime(reader.read()).catch(() => Promise.reject(new NoAnswer()));
     let rest = '';
     for (let chunk = await next(); !chunk.done; chunk = await next()) {
         const lines = (rest + chunk.value).split('\n');

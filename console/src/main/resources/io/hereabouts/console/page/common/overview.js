@@ -34,13 +34,14 @@ const fieldText = ([path, value]) =>
  * @param {string} id
  * @param {Field[]} fields
  * @param {string[]} [first] the paths to begin with, such as those that an alarm tests
+ * @param {number} [most] the number of fields
  */
-export const fieldSummary = (id, fields, first = []) =>
+export const fieldSummary = (id, fields, first = [], most = 6) =>
     fields
         .filter(([path, value]) => !(/id$/i.test(path) && id.endsWith(`${value}`)))
         .map((field) => ({ field, rank: first.includes(field[0]) ? -1 : rankOf(field) }))
         .sort((a, b) => a.rank - b.rank)
-        .slice(0, 6)
+        .slice(0, most)
         .map(({ field }) => `${field[0]} ${fieldText(field)}`)
         .join(' · ');
 

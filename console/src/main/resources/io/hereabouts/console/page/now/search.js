@@ -9,9 +9,6 @@ import { atParameter, shownTime } from '../common/time.js';
 
 const MAX_PLACES = 4;
 
-/** Enter looks for an exact match among this many entities. */
-const MAX_COMPARED = 1000;
-
 /** Returns the parameters of `api/overview` for what the user has typed and ticked. */
 export const searchQuery = () => ({
     q: $('now-search').value.trim(),
@@ -48,15 +45,12 @@ export const openBestMatch = latest(
     0,
     async (signal) => {
         const query = searchQuery();
-        const { list } = await get('overview', { ...query, limit: MAX_COMPARED, ...atParameter(shownTime) }, signal);
-        const published = list.map(({ id, properties: { name } }) => ({ id, name }));
-        /** @param {{id: string, name: string | null}[]} found */
-        const exact = (found) =>
-            found.find(({ id }) => id === query.q) ??
-            found.find(({ id, name }) => [id, name].some((text) => text && fold(text) === fold(query.q)));
-        const found = [...published, ...(exact(published) ? [] : await fetchPlaces(query.q, signal))];
-        const best = exact(found) ?? found.at(0);
-        if (best && query.q === searchQuery().q) inspect({ id: best.id, zoom: true });
+        const { exact, list } = await get('overview', { ...query, limit: 1, ...atParameter(shownTime) }, signal);
+        // The server puts a place with exactly this id or name first.
+        const [place] = exact ? [] : await fetchPlaces(query.q, signal);
+        const isExact = place && [place.id, place.name].some((text) => text && fold(text) === fold(query.q));
+        const best = exact ?? (isExact ? place : (list.at(0) ?? place))?.id;
+        if (best && query.q === searchQuery().q) inspect({ id: best, zoom: true });
     },
     failed,
 );

@@ -1,6 +1,6 @@
 // The Rules view: every rule with its recent events and its problems, and the state of each webhook.
 
-import { documentOf, get, poll, request, session, settled } from '../common/api.js';
+import { get, poll, session, settled } from '../common/api.js';
 import './devices.js';
 import { sheet } from '../common/dialogs.js';
 import { $, button, h, help, patch } from '../common/dom.js';
@@ -17,8 +17,9 @@ import { rulesSaved } from '../common/signals.js';
 import { replace, state, watch } from '../common/state.js';
 import { age, moment } from '../common/time.js';
 import { count, messageOf, number } from '../common/values.js';
+import { WebhookTests } from './webhooktests.js';
 
-/** @import { RulesStatus, TrackerEvent, WebhookStatus, WebhookTest } from '#api' */
+/** @import { RulesStatus, TrackerEvent, WebhookStatus } from '#api' */
 /** @import { Rule } from './ruleset.js' */
 
 const PAGE = 20;
@@ -68,12 +69,7 @@ let eventWarnings = [];
  */
 const limits = new Map();
 
-/**
- * The outcome of the last test event of each webhook. It is null while the event is being sent.
- *
- * @type {Map<string, Pick<WebhookTest, 'delivered' | 'detail'> | null>}
- */
-const tests = new Map();
+const tests = new WebhookTests(() => render());
 
 const notice = new Outcome($('rules-outcome'));
 
@@ -88,29 +84,6 @@ function tell(text, tone) {
 
 /** @param {Promise<unknown>} action */
 const reporting = (action) => action.catch((error) => tell(messageOf(error), 'bad'));
-
-/** @param {string} name */
-async function sendTest(name) {
-    if (tests.get(name) === null) return;
-    tests.set(name, null);
-    render();
-    try {
-        const response = await request('POST', `rules/webhooks/${encodeURIComponent(name)}/test`);
-        tests.set(name, /** @type {WebhookTest} */ (await documentOf(response)));
-    } catch (error) {
-        tests.set(name, { delivered: false, detail: messageOf(error) });
-    }
-    render();
-}
-
-/** @param {string} name */
-function testOutcome(name) {
-    const test = tests.get(name);
-    if (!test) return test === null && h('p.hint', 'Sending a test event…');
-    return test.delivered
-        ? h('p.success', `The test event was delivered: ${test.detail}`)
-        : h('p.error', `The test event was not delivered: ${test.detail}`);
-}
 
 /** @param {WebhookStatus} status */
 function delivery({ state, backlog, oldest, lastDelivery, lastError, lastErrorTime, refused, lost }) {
@@ -161,7 +134,7 @@ function actions(rule) {
         'div.chips.links',
         isEditable() &&
             action('Edit', () => (form ? editRule(form, { stored: rule }) : reporting(editText(rule.name)))),
-        rule.key === 'webhooks' && action('Send a test event', () => sendTest(rule.name)),
+        rule.key === 'webhooks' && action('Send a test event', () => tests.send(rule.name)),
         isEditable() && action('Delete', () => reporting(deleteRule(rule))),
     );
 }
@@ -184,7 +157,7 @@ function row(rule) {
                 status && delivery(status),
             ),
             actions(rule),
-            rule.key === 'webhooks' && h('div', { role: 'status' }, testOutcome(rule.name)),
+            rule.key === 'webhooks' && h('div', { role: 'status' }, tests.outcome(rule.name)),
         ),
         recentEvents(rule),
     );

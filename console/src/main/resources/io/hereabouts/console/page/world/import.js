@@ -1,7 +1,7 @@
 // Imports a file that is dropped on the page or chosen in the World view. The file is uploaded once, and previewed
 // again after each correction of the options. The world changes only when the user presses Import.
 
-import { documentOf, get, post, request } from '../common/api.js';
+import { NoAnswer, statusOf } from '../common/api.js';
 import { confirmed } from '../common/dialogs.js';
 import { $, fill, focused, h, help } from '../common/dom.js';
 import { consequences, findingsOf } from './importfindings.js';
@@ -10,15 +10,22 @@ import { fitDegrees, geoJson, overlay } from '../map/map.js';
 import { editStarted, worldImported, worldWritten } from '../common/signals.js';
 import { state, update, watch } from '../common/state.js';
 import { zipOfShapefile } from './shapefile.js';
+import { Upload } from './upload.js';
 import { count, messageOf, required } from '../common/values.js';
-import { Unconfirmed, Writer } from '../common/writes.js';
 
-/** @import { ImportOptions, ImportOutcome, ImportPreview, UploadProgress } from '#api' */
+/** @import { ImportOptions, ImportOutcome, ImportPreview } from '#api' */
+/** @import { Progress } from './upload.js' */
 /** @import { Feature } from 'ol' */
 
-/** The size of each part of an upload. Reverse proxies commonly reject requests of more than 1 MB. */
-const PART_BYTES = 1_000_000;
 const TYPING_MILLIS = 300;
+
+/**
+ * The statuses of a busy console, and of a proxy that cannot reach it.
+ *
+ * @type {Set<number | undefined>}
+ */
+const TEMPORARY = new Set([429, 502, 503, 504]);
+
 const STEPS = { receiving: 'Uploading', reading: 'Reading', writing: 'Writing to the world' };
 const FORMATS = {
     csv: 'CSV',
@@ -40,6 +47,7 @@ const status = h('p.hint', { role: 'status' });
 const bar = h('progress', { ariaLabel: 'Progress of the import', hidden: true });
 const failure = h('p.error', { role: 'alert' });
 const confirm = h('button.primary', { onclick: importNow }, 'Import');
+const again = h('button.primary', { onclick: () => current?.retry?.() }, 'Try again');
 const dismiss = h('button', { onclick: close });
 const panel = h(
     'aside.left.stack',
@@ -47,7 +55,7 @@ const panel = h(
     heading,
     form,
     findings,
-    h('div.stack.decision', failure, status, bar, h('div.row', confirm, dismiss)),
+    h('div.stack.decision', failure, status, bar, h('div.row', confirm, again, dismiss)),
 );
 const dropHint = h(
     'div',
@@ -57,16 +65,15 @@ const dropHint = h(
 
 /**
  * @typedef {object} Job
- * @property {File} file
- * @property {Writer} writer sends the request for the final import
+ * @property {Upload} upload
  * @property {ImportOptions} given the options that the user has set
- * @property {`uploads/${string}` | null} [path] the API path of the upload
  * @property {ImportPreview} [preview] the last preview
  * @property {Feature[]} [shapes] the features of that preview on the map
  * @property {boolean} [isOneMap] whether all layers of the file are imported unless the user chooses one
  * @property {boolean} [isStale] whether the options have changed since that preview
  * @property {AbortController | null} [task] the running step
  * @property {string | null} [error] the failure of the last step
+ * @property {(() => unknown) | null} [retry] repeats the last step, if that may help
  * @property {boolean} [isImporting] true during the final import
  * @property {string | null} [refusal] the message shown if the user opens another file during the final import
  * @property {ImportOutcome} [outcome] the result of the import
@@ -88,12 +95,14 @@ let current = null;
 async function run(job, step) {
     job.task?.abort();
     const task = (job.task = new AbortController());
-    job.error = job.refusal = null;
+    job.error = job.refusal = job.retry = null;
     renderDecision();
     try {
         await step(task.signal);
     } catch (error) {
-        if (!task.signal.aborted) job.error = messageOf(error);
+        if (task.signal.aborted) return;
+        job.error = messageOf(error);
+        if (error instanceof NoAnswer || TEMPORARY.has(statusOf(error))) job.retry = () => run(job, step);
     }
     if (task.signal.aborted) return;
     task.abort();
@@ -101,27 +110,13 @@ async function run(job, step) {
     render();
 }
 
-/** @param {{step: UploadProgress['step'], done?: number}} progress */
-function showProgress({ step, done = 0 }) {
+/** @param {Progress | NoAnswer} progress */
+function showProgress(progress) {
+    if (progress instanceof NoAnswer) return fill(status, progress.message);
+    const { step, done = 0 } = progress;
     status.textContent = `${STEPS[step]}…`;
     if (done > 0 && done < 1) bar.value = done;
     else bar.removeAttribute('value');
-}
-
-/**
- * Polls for the progress of a preview or an import, until the server has answered the request for it.
- *
- * @template T
- * @param {Job} job
- * @param {Promise<T>} answer
- * @param {AbortSignal} signal
- */
-function withProgress(job, answer, signal) {
-    showProgress({ step: 'reading' });
-    const path = required(job.path);
-    const ask = () => get(path, null, signal).then(showProgress, () => {});
-    const timer = setInterval(ask, 500);
-    return answer.finally(() => clearInterval(timer));
 }
 
 /**
@@ -130,29 +125,12 @@ function withProgress(job, answer, signal) {
  */
 async function preview(job, signal) {
     const before = job.preview?.bbox;
-    // This request has no timeout, because reading a large file can take minutes.
-    const answer = request('POST', `${required(job.path)}/preview`, job.given, signal).then(documentOf);
-    job.preview = /** @type {ImportPreview} */ (await withProgress(job, answer, signal));
+    job.preview = await job.upload.preview(job.given, signal);
     job.isStale = false;
     job.isOneMap ||= hasAllLayers(job.preview);
     const { features, bbox } = job.preview;
     job.shapes = features.flatMap(({ geometry }) => (geometry ? new ol.Feature(geoJson.readGeometry(geometry)) : []));
     if (bbox && String(bbox) !== String(before)) fitDegrees(bbox);
-}
-
-/**
- * Reads one part of the file into memory. If `fetch` read the file itself, it would report an unreadable file as a
- * network failure.
- *
- * @param {File} file
- * @param {number} offset
- */
-async function partOf(file, offset) {
-    try {
-        return new Blob([await file.slice(offset, offset + PART_BYTES).arrayBuffer()]);
-    } catch {
-        throw new Error(`The browser cannot read ${file.name}. It may be a directory, or have been changed or moved.`);
-    }
 }
 
 /** @param {File[]} files */
@@ -165,21 +143,15 @@ function open(files) {
     }
     close();
     const shapefile = zipOfShapefile(files);
-    const file = shapefile ?? files[0];
     /** @type {Job} */
-    const job = { file, given: {}, writer: new Writer() };
+    const job = { upload: new Upload(shapefile ?? files[0], showProgress), given: {} };
     current = job;
     update({ view: 'world' });
     render();
     panel.focus();
     run(job, async (signal) => {
         if (files.length > 1 && !shapefile) throw new Error('Drop one file at a time, or the files of a Shapefile.');
-        showProgress({ step: 'receiving' });
-        job.path = `uploads/${(await post('uploads', { name: file.name, size: file.size }, signal)).id}`;
-        for (let offset = 0; offset < file.size; offset += PART_BYTES) {
-            showProgress({ step: 'receiving', done: offset / file.size });
-            await request('PATCH', `${job.path}?offset=${offset}`, await partOf(file, offset), signal);
-        }
+        await job.upload.send(signal);
         await preview(job, signal);
     });
 }
@@ -214,24 +186,6 @@ function lossOf({ ofOtherCategory }) {
     return `${lost} of another category will be replaced. To keep both, change the id prefix.`;
 }
 
-/**
- * Imports the upload. A large file takes longer than a request may wait, so the request is repeated after a timeout.
- *
- * @param {Job} job
- * @param {ImportOptions} options
- * @param {boolean} discard
- * @returns {Promise<ImportOutcome>}
- */
-async function write(job, options, discard) {
-    try {
-        const { answer } = await job.writer.send('POST', `${required(job.path)}/import?discard=${discard}`, options);
-        return /** @type {ImportOutcome} */ (answer);
-    } catch (error) {
-        if (error instanceof Unconfirmed && error.isTimeout) return write(job, options, discard);
-        throw error;
-    }
-}
-
 async function importNow() {
     const job = required(current);
     const { options, outcome } = required(job.preview);
@@ -244,12 +198,10 @@ async function importNow() {
     panel.focus();
     run(job, async (signal) => {
         try {
-            const answer = write(job, chosen, loss !== null);
-            job.outcome = await withProgress(job, answer, signal);
+            job.outcome = await job.upload.import(chosen, loss !== null, signal);
         } finally {
             job.isImporting = false;
         }
-        job.path = null;
         worldWritten.emit(null);
         worldImported.emit(job.outcome.categories.map(({ name }) => name));
     });
@@ -258,15 +210,14 @@ async function importNow() {
 function close() {
     const hadFocus = panel.contains(document.activeElement);
     current?.task?.abort();
-    // A failure is ignored, because the server deletes an abandoned upload by itself.
-    if (current?.path) fetch(`api/${current.path}`, { method: 'DELETE', keepalive: true }).catch(() => {});
+    current?.upload.abandon();
     current = null;
     render();
     if (hadFocus) $('import-choose').focus();
 }
 
 function renderDecision() {
-    const { preview, outcome, task, error, refusal, isImporting, isStale } = required(current);
+    const { preview, outcome, task, error, refusal, retry, isImporting, isStale } = required(current);
     const size = preview?.outcome.entities ?? 0;
     /** @param {number} value */
     const entities = (value) => count(value, 'entity', 'entities');
@@ -275,7 +226,9 @@ function renderDecision() {
     if (outcome) status.textContent = `Imported ${entities(outcome.entities)}.`;
     else if (!task) status.textContent = failure.textContent ? '' : consequences(preview?.outcome ?? {});
     form.inert = Boolean(isImporting);
-    confirm.hidden = Boolean(outcome);
+    // After a failure of the import itself, its own button is the way to try again.
+    again.hidden = !retry || Boolean(preview && !isStale);
+    confirm.hidden = Boolean(outcome) || !again.hidden;
     confirm.disabled = Boolean(task || preview?.problem || size === 0 || isStale);
     confirm.textContent = size > 0 ? `Import ${entities(size)}` : 'Import';
     dismiss.disabled = Boolean(isImporting);
@@ -288,10 +241,10 @@ function render() {
     panel.hidden = !current || state.view !== 'world';
     showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
     if (!current) return;
-    const { file, preview, outcome } = current;
+    const { upload, preview, outcome } = current;
     fill(
         heading,
-        h('h2', file.name, help('docs/guides/console.md#importing-a-file')),
+        h('h2', upload.file.name, help('docs/guides/console.md#importing-a-file')),
         preview && h('span.badge', FORMATS[preview.format]),
     );
     // The focused text input keeps its text and caret. Otherwise, clearing the input would fill it with the server's

@@ -1,0 +1,105 @@
+import { document } from './window.js';
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { forgetButton } from '#page/card/forget.js';
+import { standingMessages } from '#page/card/standing.js';
+import { session, settled } from '#page/common/api.js';
+import { WebhookTests } from '#page/rules/webhooktests.js';
+import { Upload } from '#page/world/upload.js';
+
+Object.assign(session, { permissions: { administer: true } });
+
+/**
+ * Lets `fetch` answer with the JSON that `answer` returns for a text such as `GET world`, and never if that is
+ * undefined. Returns a function that lets some seconds pass.
+ */
+function serve(test, answer) {
+    test.mock.timers.enable({ apis: ['setTimeout'] });
+    test.mock.method(AbortSignal, 'timeout', (millis) => {
+        const controller = new AbortController();
+        setTimeout(() => controller.abort(), millis);
+        return controller.signal;
+    });
+    test.mock.method(globalThis, 'fetch', async (url, { method, signal }) => {
+        const json = answer(`${method} ${url.slice('api/'.length)}`);
+        if (json !== undefined) return Response.json(json);
+        return new Promise((_, reject) => signal?.addEventListener('abort', reject));
+    });
+    return async (seconds) => {
+        for (let second = 0; second < seconds; second++) {
+            await setImmediate();
+            test.mock.timers.tick(1000);
+        }
+    };
+}
+
+const press = (within, label) =>
+    [...within.querySelectorAll('button')].find((each) => each.textContent === label).click();
+
+/** Returns an object that gets the promise's `value` or `error`. */
+function observe(promise) {
+    const outcome = {};
+    settled(promise).then((result) => Object.assign(outcome, result));
+    return outcome;
+}
+
+describe('a request that hangs', () => {
+    it('should end Forget with a message', async (test) => {
+        const pass = serve(test, () => undefined);
+        forgetButton('van/1', assert.fail).click();
+        const question = document.querySelector('dialog');
+        question.returnValue = 'Forget';
+        question.close();
+        await pass(70);
+        assert.match(document.body.textContent, /may have succeeded/);
+    });
+
+    it('should end Clear with a message, and leave its button for another try', async (test) => {
+        const answers = { GET: { messages: [{ topic: 'warnings', preview: 'black ice' }] } };
+        const pass = serve(test, (request) => answers[request.split(' ')[0]]);
+        const { element } = standingMessages('zone/1');
+        await pass(5);
+        press(element, 'Clear');
+        await pass(70);
+        assert.match(element.textContent, /black ice.*may have succeeded/);
+
+        answers.DELETE = { cleared: 1 };
+        press(element, 'Clear');
+        await pass(5);
+        assert.equal(element.textContent, '');
+    });
+
+    it('should end the test of a webhook without calling the event undelivered', async (test) => {
+        const pass = serve(test, () => undefined);
+        const tests = new WebhookTests(() => {});
+        tests.send('dispatch');
+        await pass(70);
+        assert.match(tests.outcome('dispatch').textContent, /^The console has not answered/);
+    });
+
+    it('should end an upload, which goes on after the last part that has arrived', async (test) => {
+        const answers = { 'POST uploads': { id: 'u' }, 'GET uploads/u': { step: 'receiving', done: 1 / 1.5 } };
+        const pass = serve(test, (request) => answers[request]);
+        const upload = new Upload(new File([new Uint8Array(1_500_000)], 'shops.csv'), () => {});
+        const first = observe(upload.send(test.signal));
+        await pass(200);
+        assert.match(`${first.error}`, /does not answer/);
+
+        answers['PATCH uploads/u?offset=1000000'] = null;
+        await upload.send(test.signal);
+    });
+
+    it('should end a preview, but not while the console works on it', async (test) => {
+        const progress = { step: 'reading', done: 0, busy: true };
+        const pass = serve(test, (request) => (request.startsWith('GET') ? progress : undefined));
+        const upload = Object.assign(new Upload(new File(['x'], 'roads.gpkg'), () => {}), { path: 'uploads/u' });
+        const preview = observe(upload.preview({}, test.signal));
+        await pass(600);
+        assert.deepEqual(preview, {});
+
+        progress.busy = false;
+        await pass(70);
+        assert.match(`${preview.error}`, /does not answer/);
+    });
+});
