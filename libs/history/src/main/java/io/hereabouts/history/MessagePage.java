@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** Collects the earliest messages of an entity from several segments, in bounded memory. Not thread-safe. */
 final class MessagePage {
 
-    private static final Comparator<RecordedMessage> ORDER = Comparator.comparing(RecordedMessage::cursor);
+    /** The order in which {@link MessageSearch} reads each segment. */
+    private static final Comparator<Cursor> CURSORS =
+            Comparator.<Cursor>naturalOrder().thenComparingLong(MessagePage::hashOf);
+
+    private static final Comparator<RecordedMessage> ORDER = Comparator.comparing(RecordedMessage::cursor, CURSORS);
 
     private final int limit;
     private final Queue<RecordedMessage> latestFirst = new PriorityQueue<>(ORDER.reversed());
@@ -23,6 +27,11 @@ final class MessagePage {
         this.limit = limit;
     }
 
+    /** Returns the column {@code hash} of a cursor's message. The cursor of a deleted message has no key. */
+    static long hashOf(Cursor cursor) {
+        return cursor.key().isEmpty() ? Long.MIN_VALUE : Long.parseLong(cursor.key());
+    }
+
     /** Returns whether a message with this time may still belong on the page. */
     boolean reaches(Instant time) {
         return omitted == null || !time.isAfter(omitted.time());
@@ -30,7 +39,7 @@ final class MessagePage {
 
     /** Offers a message. Returns false if neither this message nor any later message belongs on the page. */
     boolean offer(RecordedMessage message) {
-        if (omitted != null && message.cursor().compareTo(omitted) >= 0) {
+        if (omitted != null && CURSORS.compare(message.cursor(), omitted) >= 0) {
             return false;
         }
         latestFirst.add(message);

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 record MessageSearch(Sql sql, EntityScope scope, EntityId entity, boolean needsLocation) {
 
+    /** Two rows of one record share its offset, and offsets begin again after a move to another Kafka. */
     private static final String CURSOR = "time, kafka_offset, hash";
+
     private static final String COLUMNS = CURSOR + ", lon, lat, topic, " + HistoryQueries.bounded("payload") + ", "
             + HistoryQueries.bounded("raw_payload");
 
@@ -44,10 +46,10 @@ record MessageSearch(Sql sql, EntityScope scope, EntityId entity, boolean needsL
             }
             Select query = select(COLUMNS, segment).during(rest);
             if (last != null) {
-                query.where("time > ? OR (time = ? AND kafka_offset > ?)", last.time(), last.time(), last.sequence());
+                query.where("(" + CURSOR + ") > (?, ?, ?)", last.time(), last.sequence(), MessagePage.hashOf(last));
             }
             sql.scan(
-                    query.then("ORDER BY time, kafka_offset LIMIT " + (limit + 1)),
+                    query.then("ORDER BY " + CURSOR + " LIMIT " + (limit + 1)),
                     row -> page.offer(message(row, segment)));
         }
         return withStraysMarked(page.toPage());

@@ -2376,6 +2376,29 @@ abstract class HistoryContract {
         }
     }
 
+    /** One record can have two rows, and the offsets of a history that was moved to another Kafka begin again. */
+    @Test
+    void shouldListMessagesWithTheSameTimeAndOffsetOnceInPagesOfAnySize() throws Exception {
+        List<Change.Message> rows = new ArrayList<>();
+        for (int hash : List.of(10, -3, 9, 100, -20, 0)) {
+            Instant arrived = day(rows.size() % 2);
+            MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), arrived, Kind.LIVE);
+            rows.add(new Change.Message(
+                    segment, VAN, NOON, hash, 0, 7, arrived, null, "fleet/7", String.valueOf(hash), null, false, 0));
+        }
+        database.write(sql -> MessageTables.insert(sql, rows));
+        EntityId van = EntityId.of(VAN);
+
+        for (int limit : List.of(1, 2, 4, 100)) {
+            assertThat(allPages(after -> queries.messages(van, TimeRange.ALL, after, limit), RecordedMessage::cursor))
+                    .map(RecordedMessage::json)
+                    .containsExactly("-20", "-3", "0", "9", "10", "100");
+        }
+        assertThat(queries.messages(van, TimeRange.ALL, new Cursor.Token(NOON, "de1e7ed"), 100)
+                        .items())
+                .hasSize(6);
+    }
+
     @Test
     void shouldListMessagesWithAndWithoutALocationAndMarkTheStrayFixes() throws Exception {
         Partition log = new Partition();
