@@ -83,20 +83,7 @@ sealed interface Change {
         }
 
         Message withTime(Instant other) {
-            return new Message(
-                    segment,
-                    entity,
-                    other,
-                    hash,
-                    shape,
-                    offset,
-                    arrived,
-                    location,
-                    topic,
-                    json,
-                    rawPayload,
-                    isRefresh,
-                    replay);
+            return with(segment, other);
         }
 
         Message withKind(MessageSegment.Kind kind) {
@@ -104,10 +91,14 @@ sealed interface Change {
         }
 
         Message withSegment(MessageSegment.Key other) {
+            return with(other, time);
+        }
+
+        private Message with(MessageSegment.Key otherSegment, Instant otherTime) {
             return new Message(
-                    other,
+                    otherSegment,
                     entity,
-                    time,
+                    otherTime,
                     hash,
                     shape,
                     offset,
