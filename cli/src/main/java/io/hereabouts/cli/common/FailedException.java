@@ -11,4 +11,8 @@ public final class FailedException extends Exception {
     public FailedException(String message) {
         super(message);
     }
+
+    public FailedException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

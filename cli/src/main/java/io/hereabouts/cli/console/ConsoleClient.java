@@ -113,7 +113,8 @@ final class ConsoleClient {
         if (status == 400) {
             throw new InputException(error);
         }
-        throw new FailedException(EdgeOptions.advised(new HttpStatusException(status, error)));
+        HttpStatusException refusal = new HttpStatusException(status, error);
+        throw new FailedException(EdgeOptions.advised(refusal), refusal);
     }
 
     /** Returns the JSON body of a response, whatever its status. */

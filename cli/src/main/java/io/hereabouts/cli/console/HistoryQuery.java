@@ -122,9 +122,12 @@ abstract class HistoryQuery implements Callable<Integer> {
                         .map(name -> "&field=" + ConsoleClient.escaped(name))
                         .collect(Collectors.joining());
         JsonNode answer = descriptor == null ? console.send("GET", url, "") : console.send("POST", url, descriptor);
+        Set<String> earlier = Set.copyOf(warned);
         for (JsonNode warning : answer.path("warnings")) {
             // Later pages repeat the warnings, with other numbers.
-            if (warned.add(warning.asText().replaceAll("[\\d.]+", ""))) {
+            String withoutNumbers = warning.asText().replaceAll("[\\d.]+", "");
+            warned.add(withoutNumbers);
+            if (!earlier.contains(withoutNumbers)) {
                 findings.warn(warning.asText());
             }
         }

@@ -1,8 +1,10 @@
 package io.hereabouts.console.export;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
 import io.hereabouts.runtime.http.HttpStatusException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,23 @@ public interface Export {
     interface Source {
         /** Reads the page after a {@link Page#next}. */
         Page read(String after) throws Exception;
+
+        /** Tries a page eight times while the console answers 429, so that a busy moment ends no export. */
+        private Page readPatiently(String after) throws Exception {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return read(after);
+                } catch (Exception e) {
+                    boolean isBusy = Throwables.getCausalChain(e).stream()
+                            .anyMatch(cause -> cause instanceof HttpStatusException http && http.status() == 429);
+                    if (!isBusy || attempt == 8) {
+                        throw e;
+                    }
+                }
+                // Most refusals follow a wait in the console, but those of a proxy or a full console come at once.
+                Thread.sleep(Duration.ofMillis(50L << attempt));
+            }
+        }
     }
 
     interface Progress {
@@ -50,11 +69,16 @@ public interface Export {
     /** Marks the file as incomplete. A format such as XML needs no mark, because it is invalid without its end. */
     default void abandon(String reason) throws IOException {}
 
-    /** Writes a whole list. If a page fails, the file is {@linkplain #abandon marked}, and the failure is thrown. */
+    /**
+     * Writes a whole list. A page is read again if its failure is, or is caused by, an {@link HttpStatusException} with
+     * the status 429. If a page fails for good, the file is {@linkplain #abandon marked}, and the failure is thrown.
+     */
     default void writeAll(Page first, Source rest, Progress progress) throws Exception {
         try {
             for (boolean isSurvey : needsSurvey() ? List.of(true, false) : List.of(false)) {
-                for (Page page = first; page != null; page = page.next() == null ? null : rest.read(page.next())) {
+                for (Page page = first;
+                        page != null;
+                        page = page.next() == null ? null : rest.readPatiently(page.next())) {
                     if (isSurvey) {
                         survey(page.items());
                     } else {

@@ -40,9 +40,6 @@ public final class FileAnswers {
     private static final int MAX_HEADER_LENGTH = 500;
     private static final int BUFFER_BYTES = 32 << 10;
 
-    /** How often a page waits for its turn, before a busy console gives up a download that has begun. */
-    private static final int MAX_WAITS = 8;
-
     /** Jetty aborts the connection for this status. */
     private static final int ABORT = -1;
 
@@ -86,25 +83,13 @@ public final class FileAnswers {
             OutputStream bytes = isCompressed ? new GZIPOutputStream(body, BUFFER_BYTES, /* syncFlush= */ true) : body;
             Writer out = new BufferedWriter(new OutputStreamWriter(bytes, UTF_8), BUFFER_BYTES);
             try {
-                export.begin(out).writeAll(first, after -> patiently(rest, after), (_, _) -> out.flush());
+                export.begin(out).writeAll(first, rest, (_, _) -> out.flush());
                 if ("true".equals(http.header("End-Mark"))) {
                     out.write(END_MARK);
                 }
                 out.close();
             } catch (Exception | OutOfMemoryError e) {
                 abort(http, out, e);
-            }
-        }
-    }
-
-    private static Export.Page patiently(Export.Source source, String after) throws Exception {
-        for (int waits = 1; ; waits++) {
-            try {
-                return source.read(after);
-            } catch (HttpStatusException e) {
-                if (e.status() != 429 || waits == MAX_WAITS) {
-                    throw e;
-                }
             }
         }
     }
