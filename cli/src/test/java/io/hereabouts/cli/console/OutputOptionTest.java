@@ -47,9 +47,9 @@ class OutputOptionTest {
 
         assertThat(out.toString().lines())
                 .containsExactly(
-                        "entity,entityName,time,topic,lon,lat,replayed,a,b,payload",
-                        "x,,,,,,,1,,",
-                        "x,,,,,,,,,\"{\"\"c\"\":1}\"");
+                        "entity,entityName,time,topic,lon,lat,replayed,encoding,a,b,payload",
+                        "x,,,,,,,json,1,,",
+                        "x,,,,,,,json,,,\"{\"\"c\"\":1}\"");
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.hereabouts.console.export;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.table.CsvWriter;
 import io.hereabouts.table.CsvWriter.Cell;
 import java.io.IOException;
@@ -8,14 +11,19 @@ import java.io.Writer;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A CSV file of JSON values. A spreadsheet does not recognize a time in ISO 8601, so the format {@code excel-csv} has
- * local times such as {@code 2024-03-04 10:00:00}, and names their time zone in the heading. Not thread-safe.
+ * local times such as {@code 2024-03-04 10:00:00}, and names their time zone in the heading. Where the clocks go back,
+ * a local time has two meanings, so each row ends with the UTC offsets of its times, in hours. An offset in the time's
+ * own cell would make that cell a text, which a spreadsheet omits from its sums by day. Not thread-safe.
  */
 public final class CsvTable {
 
@@ -28,10 +36,15 @@ public final class CsvTable {
 
     private final CsvWriter csv;
     private final @Nullable ZoneId zone;
+    private final boolean hasOffsets;
+
+    /** The indexes of the columns whose times are converted to the zone. */
+    private final List<Integer> localTimes = new ArrayList<>();
 
     private CsvTable(CsvWriter csv, @Nullable ZoneId zone) {
         this.csv = csv;
         this.zone = zone;
+        this.hasOffsets = zone != null && !zone.getRules().isFixedOffset();
     }
 
     /**
@@ -46,14 +59,7 @@ public final class CsvTable {
                 : new CsvTable(CsvWriter.forProgram(out), null);
     }
 
-    public String heading(String column, boolean isTime) {
-        return isTime && zone != null ? column + " (" + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone) + ")" : column;
-    }
-
-    public Cell cell(JsonNode value, boolean isTime) {
-        if (isTime && zone != null && value.isTextual()) {
-            return new Cell.Text(LOCAL.format(Instant.parse(value.asText()).atZone(zone)));
-        }
+    public static Cell cell(JsonNode value) {
         return cell(value.asText(""), value.isNumber());
     }
 
@@ -61,12 +67,37 @@ public final class CsvTable {
         return isNumber ? new Cell.Numeral(value) : new Cell.Text(value);
     }
 
-    public void header(List<String> headings) throws IOException {
+    /** @param isTime tells the columns whose cells are times in ISO 8601, or are empty */
+    public void header(List<String> columns, Predicate<String> isTime) throws IOException {
+        List<String> headings = new ArrayList<>(columns);
+        for (int i = 0; i < columns.size(); i++) {
+            String column = columns.get(i);
+            if (zone != null && isTime.test(column)) {
+                localTimes.add(i);
+                headings.set(i, column + " (" + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone) + ")");
+                if (hasOffsets) {
+                    headings.add(column + " (UTC offset)");
+                }
+            }
+        }
         csv.header(headings);
     }
 
+    /** Writes a cell for each column of the {@link #header}. */
     public void row(List<Cell> cells) throws IOException {
-        csv.row(cells);
+        List<Cell> row = new ArrayList<>(cells);
+        for (int i : localTimes) {
+            Cell offset = EMPTY;
+            if (cells.get(i) instanceof Cell.Text(String text) && !text.isEmpty()) {
+                ZonedDateTime time = Instant.parse(text).atZone(requireNonNull(zone));
+                row.set(i, new Cell.Text(LOCAL.format(time)));
+                offset = new Cell.Numeral(Decimals.format(time.getOffset().getTotalSeconds() / 3_600.0));
+            }
+            if (hasOffsets) {
+                row.add(offset);
+            }
+        }
+        csv.row(row);
     }
 
     /** Ends the file with a line that says that rows are missing. */

@@ -38,19 +38,16 @@ final class CsvExport implements Export {
                         .takeWhile(_ -> fields.size() < MAX_FIELDS)
                         .forEach(fields::add);
             }
-            List<String> headings = new ArrayList<>();
-            columns.forEach(column -> headings.add(table.heading(column, Listing.isTime(column))));
+            List<String> headings = new ArrayList<>(columns);
             fields.forEach(field -> headings.add("payload." + field));
-            table.header(headings);
+            table.header(headings, Listing::isTime);
             hasHeader = true;
         }
         for (JsonNode item : items) {
             PayloadCells payload = PayloadCells.of(listing, item);
             List<Cell> row = new ArrayList<>();
-            columns.forEach(column -> row.add(
-                    column.equals("payload")
-                            ? payload.whole()
-                            : table.cell(listing.cell(item, column), Listing.isTime(column))));
+            columns.forEach(column ->
+                    row.add(column.equals("payload") ? payload.whole() : CsvTable.cell(listing.cell(item, column))));
             fields.forEach(field -> row.add(payload.fields().getOrDefault(field, CsvTable.EMPTY)));
             table.row(row);
         }

@@ -150,6 +150,10 @@ record DailySheet(
         private void add(Visit visit, TimeRange window, Instant now) {
             Instant from = Collections.max(List.of(visit.entered(), window.from()));
             Instant left = Objects.requireNonNullElse(visit.left(), visit.replayed() ? from : now);
+            if (visit.entered().isBefore(from) && !left.isAfter(from)) {
+                // The history lists an open visit for every later window, also for one that is still to come.
+                return;
+            }
             Instant to = Collections.max(List.of(from, Collections.min(List.of(left, window.to()))));
             do {
                 Instant start = days.startOf(from);

@@ -69,7 +69,7 @@ public final class HistoryApi {
         this.downloads = downloads;
         this.history = history;
         DisplayNames names = new DisplayNames(world);
-        Selections selections = new Selections(world, limits);
+        Selections selections = new Selections(world, limits, new FixSearches());
         Coverages coverages = new Coverages(state);
         Misspellings misspellings = new Misspellings(state, world);
         this.messages = new MessageEndpoints(selections, coverages, misspellings, names);

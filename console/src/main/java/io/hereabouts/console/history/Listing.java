@@ -12,7 +12,7 @@ public enum Listing {
     VISITS("visits", "entity,geofence,geofenceName,collection,entered,left,seconds,replayed,entityName"),
     ENTITIES("entities", "entity,first,last,fixes"),
     SERIES("series", "time"),
-    MESSAGES("messages", "entity,entityName,time,topic,lon,lat,replayed"),
+    MESSAGES("messages", "entity,entityName,time,topic,lon,lat,replayed,encoding"),
     DAYS("days", "entity,entityName,day,distance,firstFix,lastFix,visits,visitSeconds,visited"),
     EVENTS(
             "events",

@@ -113,11 +113,19 @@ final class MessageEndpoints {
                     .toList();
             return Pages.Items.of(page, listed, each -> row(member.id(), each), RecordedMessage::cursor, budget);
         };
+        Pages pages =
+                displayNames.addedTo(new PagesByEntity(selected, range, /* rowsAtOnce= */ 1, rows), request, answer);
         answer.send(
                 () -> needsFix
                         ? coverages.ofPositions(readable, only, parameters.ofCoverage())
                         : coverages.ofReadings(readable, only, parameters.ofCoverage()),
-                displayNames.addedTo(new PagesByEntity(selected, range, /* rowsAtOnce= */ 1, rows), request, answer));
+                (after, limit) -> {
+                    Pages.Items page = pages.read(after, limit);
+                    if (after == null) {
+                        Misspellings.ofFields(fields, page).forEach(answer::warn);
+                    }
+                    return page;
+                });
     }
 
     private static boolean passes(ContentFilter filter, EntityId entity, RecordedMessage message) {

@@ -38,7 +38,7 @@ final class MessagesExport implements Export {
     }
 
     @Override
-    public void survey(List<? extends JsonNode> items) throws IOException {
+    public void survey(List<? extends JsonNode> items) {
         for (JsonNode item : items) {
             for (String field : PayloadCells.of(Listing.MESSAGES, item).fields().keySet()) {
                 if (fields.size() < CsvTable.MAX_FIELDS && !field.equals(".")) {
@@ -51,13 +51,13 @@ final class MessagesExport implements Export {
     @Override
     public void write(List<? extends JsonNode> items) throws IOException {
         if (!hasHeader) {
-            table.header(headings());
+            table.header(headings(), column -> columns.contains(column) && Listing.isTime(column));
             hasHeader = true;
         }
         for (JsonNode item : items) {
             PayloadCells payload = PayloadCells.of(Listing.MESSAGES, item);
             List<Cell> row = new ArrayList<>(columns.size() + fields.size() + 1);
-            columns.forEach(column -> row.add(table.cell(item.path(column), Listing.isTime(column))));
+            columns.forEach(column -> row.add(CsvTable.cell(item.path(column))));
             fields.forEach(field -> row.add(payload.cell(field)));
             if (hasAllFields) {
                 boolean fits = !payload.hasRest()
@@ -70,8 +70,7 @@ final class MessagesExport implements Export {
 
     /** A field such as {@code time} becomes {@code payload.time}, so that no two columns have the same name. */
     private List<String> headings() {
-        List<String> headings = new ArrayList<>();
-        columns.forEach(column -> headings.add(table.heading(column, Listing.isTime(column))));
+        List<String> headings = new ArrayList<>(columns);
         for (String field : fields) {
             String heading = field;
             if (columns.contains(field) || field.equals(REST)) {

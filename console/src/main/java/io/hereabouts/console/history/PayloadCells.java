@@ -3,13 +3,18 @@ package io.hereabouts.console.history;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.hereabouts.console.export.CsvTable;
 import io.hereabouts.console.state.PayloadJson;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.table.CsvWriter.Cell;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.CharBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -24,9 +29,13 @@ public final class PayloadCells {
     private final String text;
     private final boolean isJson;
     private final Map<String, Cell> fields = new LinkedHashMap<>();
+
+    /** The objects and arrays, which get a cell only on request. They are views of the text. */
+    private final Map<String, CharSequence> containers = new HashMap<>();
+
     private boolean hasRest;
 
-    private PayloadCells(JsonNode payload, boolean isJson) throws IOException {
+    private PayloadCells(JsonNode payload, boolean isJson) {
         this.text = isJson ? payload.toString() : payload.asText("");
         this.isJson = isJson;
         this.hasRest = !isJson;
@@ -36,12 +45,14 @@ public final class PayloadCells {
                 if (!hasRest) {
                     flatten("", json);
                 }
+            } catch (IOException e) {
+                throw new UncheckedIOException("a payload with the encoding json is invalid", e);
             }
         }
     }
 
     /** Reads the payload of an item of a JSON answer. */
-    public static PayloadCells of(Listing listing, JsonNode item) throws IOException {
+    public static PayloadCells of(Listing listing, JsonNode item) {
         return new PayloadCells(
                 listing.cell(item, "payload"),
                 listing.cell(item, "encoding").asText().equals("json"));
@@ -51,11 +62,19 @@ public final class PayloadCells {
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = parents + json.currentName();
             JsonToken value = json.nextToken();
-            if (name.length() > MAX_NAME_LENGTH || value == JsonToken.START_ARRAY) {
+            if (name.length() > MAX_NAME_LENGTH) {
                 json.skipChildren();
                 hasRest = true;
-            } else if (value == JsonToken.START_OBJECT) {
-                flatten(name + ".", json);
+            } else if (value.isStructStart()) {
+                int start = (int) json.currentTokenLocation().getCharOffset();
+                if (value == JsonToken.START_OBJECT) {
+                    flatten(name + ".", json);
+                } else {
+                    json.skipChildren();
+                    hasRest = true;
+                }
+                containers.putIfAbsent(name, CharBuffer.wrap(text, start, (int)
+                        json.currentLocation().getCharOffset()));
             } else if (value != JsonToken.VALUE_NULL) {
                 // Of two fields with one name, such as a.b and b in a, a series reads the first.
                 hasRest |= fields.putIfAbsent(name, CsvTable.cell(json.getText(), value.isNumeric())) != null;
@@ -68,6 +87,11 @@ public final class PayloadCells {
         return fields;
     }
 
+    /** Returns the names of the {@link #fields}, objects and arrays. */
+    Set<String> names() {
+        return Sets.union(fields.keySet(), containers.keySet());
+    }
+
     /** Returns whether the {@link #fields} lack a part of the payload, such as an array, or it is no JSON object. */
     boolean hasRest() {
         return hasRest;
@@ -75,12 +99,20 @@ public final class PayloadCells {
 
     /** Returns the whole payload. JSON is on one line. */
     public Cell whole() {
-        String line = isJson ? INDENTATION.matcher(text).replaceAll("") : text;
+        String line = isJson ? onOneLine(text) : text;
         return CsvTable.cell(line, isJson && Decimals.isDecimal(line));
     }
 
-    /** Returns the cell of a field, which is {@code .} for the whole payload. */
+    /** Returns the cell of a field, which is {@code .} for the whole payload. An object or an array is JSON. */
     public Cell cell(String field) {
-        return field.equals(".") ? whole() : fields.getOrDefault(field, CsvTable.EMPTY);
+        if (field.equals(".")) {
+            return whole();
+        }
+        CharSequence json = containers.get(field);
+        return fields.getOrDefault(field, json == null ? CsvTable.EMPTY : new Cell.Text(onOneLine(json)));
+    }
+
+    private static String onOneLine(CharSequence json) {
+        return INDENTATION.matcher(json).replaceAll("");
     }
 }

@@ -1,5 +1,6 @@
 package io.hereabouts.console.history;
 
+import io.hereabouts.console.history.FixSearches.Place;
 import io.hereabouts.console.state.EntitySelection;
 import io.hereabouts.console.state.SelectionParser;
 import io.hereabouts.history.HistoryException;
@@ -48,6 +49,7 @@ final class SelectedEntities {
     private final HistoryQueries history;
     private final TimeRange range;
     private final @Nullable Area area;
+    private final FixSearches.Results searches;
 
     /**
      * @param entity the only entity that can be selected, if the request names one
@@ -58,7 +60,9 @@ final class SelectedEntities {
             EntitySelection selection,
             @Nullable EntityId entity,
             HistoryQueries history,
-            TimeRange range) {
+            TimeRange range,
+            FixSearches.Results searches) {
+        this.searches = searches;
         this.parser = parser;
         this.selection = selection;
         this.entity = entity;
@@ -142,7 +146,10 @@ final class SelectedEntities {
                 boolean standsInArea = selection.testsFixedPlaces()
                         && each != null
                         && selection.placesInArea(each)
-                        && history.track(id, range, null, 1).items().isEmpty();
+                        && !searches.hasFix(
+                                id,
+                                Place.ANYWHERE,
+                                () -> !history.track(id, range, null, 1).items().isEmpty());
                 members.add(new Member(id, standsInArea));
             }
         }
@@ -153,10 +160,13 @@ final class SelectedEntities {
     boolean wasInArea(Member member) throws HistoryException {
         return area == null
                 || member.standsInArea()
-                || !history.about(new EntityPattern(member.id().value(), /* prefix= */ false))
-                        .entities(area, range, null, 1)
-                        .items()
-                        .isEmpty();
+                || searches.hasFix(
+                        member.id(),
+                        Place.IN_AREA,
+                        () -> !history.about(new EntityPattern(member.id().value(), /* prefix= */ false))
+                                .entities(area, range, null, 1)
+                                .items()
+                                .isEmpty());
     }
 
     /** Returns the rows whose entities are selected. */

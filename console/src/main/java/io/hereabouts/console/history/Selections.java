@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Reads which entities a request for history is about: from the parameters that {@code /api/state} has too, from the
  * parameter {@code entity}, and from the neighborhood or the ids in the body of a POST. Thread-safe.
  */
-record Selections(WorldModel world, DescriptorLimits limits) {
+record Selections(WorldModel world, DescriptorLimits limits, FixSearches searches) {
 
     /** An area around the current position of a vehicle would give a misleading answer about the past. */
     private static final PositionSource.None NO_POSITIONS =
@@ -73,6 +73,9 @@ record Selections(WorldModel world, DescriptorLimits limits) {
         SelectionParser parser = new SelectionParser(given, caller, world, NO_POSITIONS);
         EntitySelection selection = parser.parse(body);
         EntityPattern prefix = new EntityPattern(Request.mqttString("prefix", selection.prefix()), /* prefix= */ true);
-        return new SelectedEntities(parser, selection, entity, history.about(prefix), range);
+        FixSearches.Results fixes = selection.area() == null
+                ? FixSearches.NONE
+                : searches.of(request, hasDescriptor ? Request.text(request.http(), Request.MAX_BODY_BYTES) : "");
+        return new SelectedEntities(parser, selection, entity, history.about(prefix), range, fixes);
     }
 }

@@ -3,6 +3,7 @@ package io.hereabouts.console.history;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Measure;
 import io.hereabouts.history.MessageSelection;
@@ -12,8 +13,8 @@ import io.hereabouts.history.TimeRange;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.world.WorldUnavailableException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Answers the requests for a series: of one or several fields, and of each entity or of all together. Thread-safe. */
@@ -24,6 +25,11 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
 
     /** The most steps of all fields in one window, which keeps a page far below the limit of an answer. */
     private static final int MAX_CELLS = 2 * HistoryParameters.MAX_STEPS;
+
+    /** Finds some of the selected entities, whose latest payloads can suggest a field. */
+    private interface Examples {
+        List<EntityId> find() throws HistoryException, WorldUnavailableException;
+    }
 
     void answer(Request request, HistoryQueries readable, HistoryParameters parameters, HistoryAnswer answer)
             throws Exception {
@@ -50,9 +56,9 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
         StepWindows windows = new StepWindows(range, steps, Math.min(answer.limit(), MAX_CELLS / measures.size()));
 
         Pages pages;
-        List<EntityId> examples;
+        List<EntityId> listed;
         if (isByEntity) {
-            examples = Lists.transform(selected.after("", reach).members(), SelectedEntities.Member::id);
+            listed = null;
             PagesByEntity.Rows rows = (member, position, _, budget) -> windows.read(position, window -> {
                 MessageSelection messages =
                         selected.messagesOf(List.of(member), topic).during(window);
@@ -63,7 +69,7 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
             pages = names.addedTo(new PagesByEntity(selected, reach, windows.size(), rows), request, answer);
         } else {
             MessageSelection messages = selected.messages(topic, reach);
-            examples = Objects.requireNonNullElse(messages.entities(), List.of());
+            listed = messages.entities();
             StepWindows.Query query = window -> table.rows(messages.during(window), Request.JSON::createObjectNode);
             pages = (after, _) -> hasPages ? windows.read(after, query) : new Pages.Items(query.rowsIn(range), null);
         }
@@ -73,11 +79,15 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
         if (first.kind() != SeriesKind.DISTANCE) {
             answer.needReadings();
         }
-        answer.warnIfEmpty(() -> selected.hasEmptyNeighborhood()
-                ? Optional.of("the neighborhood has no entities")
-                : table.whyEmpty(first)
-                        .or(() -> misspellings.ofEntity(request, "entity", entity))
-                        .or(() -> Optional.of(whyEmpty(request, first, examples))));
+        Examples examples = () -> listed != null
+                ? listed
+                : Lists.transform(selected.after("", reach).members(), SelectedEntities.Member::id);
+        answer.warnIfEmpty(() -> {
+            Optional<String> reason = selected.hasEmptyNeighborhood()
+                    ? Optional.of("the neighborhood has no entities")
+                    : table.whyEmpty(first).or(() -> misspellings.ofEntity(request, "entity", entity));
+            return reason.isPresent() ? reason : Optional.of(whyEmpty(request, first, examples.find()));
+        });
         answer.warnIfEmpty(() -> entity == null || table.whyEmpty(first).isPresent()
                 ? Optional.empty()
                 : MessageEndpoints.otherDay(history, entity, range));
@@ -87,14 +97,35 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
                         : coverages.ofReadings(readable, entity, parameters.ofCoverage()),
                 (after, limit) -> {
                     Pages.Items page = pages.read(after, limit);
-                    table.describe(answer);
-                    if (after == null && page.next() == null && !page.list().isEmpty()) {
-                        table.withoutValues()
-                                .forEach(each -> answer.warn(
-                                        table.whyEmpty(each).orElseGet(() -> whyEmpty(request, each, examples))));
+                    boolean isWhole = after == null && page.next() == null;
+                    table.describe(
+                            answer, first.kind() == null && (isByEntity || !isWhole) && history.hasResults(reach));
+                    if (after == null && !(isWhole && page.list().isEmpty())) {
+                        warnOfFieldsWithoutValues(request, table, isWhole, examples, answer);
                     }
                     return page;
                 });
+    }
+
+    /**
+     * Judges by the first page, because the warnings of a file are sent before its other pages are read.
+     *
+     * @param isWhole whether the table has no further page
+     */
+    private void warnOfFieldsWithoutValues(
+            Request request, SeriesTable table, boolean isWhole, Examples examples, HistoryAnswer answer)
+            throws HistoryException, WorldUnavailableException {
+        List<EntityId> entities = table.withoutValues().isEmpty() ? List.of() : examples.find();
+        for (Measure measure : table.withoutValues()) {
+            Optional<String> reason = table.whyEmpty(measure);
+            if (isWhole) {
+                answer.warn(reason.orElseGet(() -> whyEmpty(request, measure, entities)));
+            } else if (reason.isEmpty() && measure.kind() != SeriesKind.DISTANCE) {
+                misspellings
+                        .ofFieldOfFirstPage(request, measure.field(), entities)
+                        .ifPresent(answer::warn);
+            }
+        }
     }
 
     private static boolean isEntity(String by) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Joins the series of some fields into rows, one for each step. Each field is computed as if it were asked for alone,
@@ -73,15 +74,25 @@ final class SeriesTable {
         return List.copyOf(rows.values());
     }
 
-    /** Adds the kind, the step, the columns and the warnings of the rows so far to an answer. */
-    void describe(HistoryAnswer answer) {
+    /**
+     * Adds the kind, the step, the columns and the warnings of the rows so far to an answer.
+     *
+     * @param mayMixKinds whether a field can be a level in some rows and a sample in others, also in later pages
+     */
+    void describe(HistoryAnswer answer, boolean mayMixKinds) {
         warnings.forEach(answer::warn);
         ArrayNode columns = answer.json()
                 .put("kind", kindOf(measures.getFirst()).toString())
                 .put("step", steps.length().toSeconds())
                 .putArray("columns");
         (isByEntity ? List.of("entity", "entityName", "time") : List.of("time")).forEach(columns::add);
-        measures.forEach(measure -> valuesOf(kindOf(measure)).forEach(name -> columns.add(column(measure, name))));
+        for (Measure measure : measures) {
+            Stream<SeriesKind> possible =
+                    mayMixKinds ? Stream.of(SeriesKind.SAMPLE, SeriesKind.LEVEL) : Stream.of(kindOf(measure));
+            possible.flatMap(kind -> valuesOf(kind).stream())
+                    .distinct()
+                    .forEach(name -> columns.add(column(measure, name)));
+        }
         // The headers of a file are sent before most of its entities are read, so they cannot warn of mixed counters.
         if (isByEntity && measures.getFirst().kind() == SeriesKind.COUNTER) {
             columns.add("warning");

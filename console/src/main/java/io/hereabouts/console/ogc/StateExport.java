@@ -65,10 +65,9 @@ public final class StateExport implements Export {
     public void write(List<? extends JsonNode> features) throws IOException {
         if (!hasHeader) {
             columns.addAll(fields);
-            List<String> headings = new ArrayList<>();
-            columns.forEach(column -> headings.add(table.heading(column, TIMES.contains(column))));
+            List<String> headings = new ArrayList<>(columns);
             headings.add(OTHER);
-            table.header(headings);
+            table.header(headings, TIMES::contains);
             hasHeader = true;
         }
         for (JsonNode feature : features) {
@@ -82,7 +81,7 @@ public final class StateExport implements Export {
                                 : value.isNumber()
                                         ? new Cell.Numeral(
                                                 value.isDouble() ? Decimals.format(value.asDouble()) : value.asText())
-                                        : table.cell(value, TIMES.contains(column)));
+                                        : CsvTable.cell(value));
             }
             ObjectNode other = JsonNodeFactory.instance.objectNode().setAll(values);
             boolean isEvicted = feature.at("/properties/payloads").isNull();

@@ -12,9 +12,11 @@ import io.hereabouts.history.RecordedMessage;
 import io.hereabouts.history.TrackPoint;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExportTest {
@@ -99,6 +102,72 @@ class ExportTest {
 
         assertThat(MessageEndpoints.row(EntityId.of("van/1"), stray).toString())
                 .contains("\"payload\":57,\"lon\":null,\"lat\":null");
+    }
+
+    @Test
+    void shouldTellApartTheTimesThatTheClockShowsTwice() throws Exception {
+        StringWriter out = new StringWriter();
+        Listing.ENTITIES
+                .csv(MissingNode.getInstance(), CsvTable.of("excel-csv", out, ZoneId.of("Europe/Berlin")))
+                .write(List.of(
+                        json("{'entity':'a','first':'2026-10-25T00:00:00Z','last':'2026-10-25T01:00:00Z','fixes':2}"),
+                        json("{'entity':'b','first':'2026-10-25T01:00:00Z','last':null,'fixes':1}")));
+
+        assertThat(out.toString().lines())
+                .containsExactly(
+                        "\uFEFFentity,first (Europe/Berlin),last (Europe/Berlin),fixes,first (UTC offset),"
+                                + "last (UTC offset)",
+                        "a,2026-10-25 02:00:00,2026-10-25 02:00:00,2,2,1",
+                        "b,2026-10-25 02:00:00,,1,1,");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            America/St_Johns | 2025-12-31 20:30:00,,,-3.5,
+            +02:00           | 2026-01-01 02:00:00,,
+            """)
+    void shouldGiveTheOffsetInHoursUnlessItIsFixed(ZoneId zone, String end) throws Exception {
+        StringWriter out = new StringWriter();
+        Listing.ENTITIES
+                .csv(MissingNode.getInstance(), CsvTable.of("excel-csv", out, zone))
+                .write(List.of(json("{'entity':'a','first':'2026-01-01T00:00:00Z'}")));
+
+        assertThat(out.toString()).endsWith("\na," + end + "\r\n");
+    }
+
+    @Test
+    void shouldTellBytesFromATextThatLooksLikeThem() throws Exception {
+        assertThat(messages("[]", "\0\1\2", "AAEC").lines())
+                .containsExactly(
+                        "entity,entityName,time,topic,lon,lat,replayed,encoding,payload",
+                        "x,,1970-01-01T00:00:00Z,t,,,false,base64,AAEC",
+                        "x,,1970-01-01T00:00:00Z,t,,,false,text,AAEC");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40_000})
+    void shouldWriteAnObjectOrAnArrayThatIsAskedForAsJson(int padding) throws Exception {
+        String payload = "{'é':'" + "x".repeat(padding) + "','engine': {'rpm':1.50,\n  'axles':[1,[2]]},'none':{}}";
+
+        assertThat(messages("['engine','engine.axles','engine.rpm','none']", payload.replace('\'', '"')))
+                .endsWith(",\"{\"\"rpm\"\":1.50,\"\"axles\"\":[1,[2]]}\",\"[1,[2]]\",1.50,{}\r\n");
+    }
+
+    private static String messages(String fields, String... payloads) throws Exception {
+        List<JsonNode> rows = Stream.of(payloads)
+                .map(payload -> new RecordedMessage(
+                        new Cursor(Instant.EPOCH, 0, ""), null, false, "t", null, UTF_8.encode(payload), false))
+                .<JsonNode>map(message -> MessageEndpoints.row(EntityId.of("x"), message))
+                .toList();
+        StringWriter out = new StringWriter();
+        Listing.MESSAGES
+                .csv(json("{'fields':" + fields + "}"), CsvTable.of("csv", out, ZoneOffset.UTC))
+                .write(rows);
+        return out.toString();
+    }
+
+    private static JsonNode json(String text) throws IOException {
+        return JsonMappers.PLAIN.readTree(text.replace('\'', '"'));
     }
 
     private static String csv(String... payloads) throws IOException {

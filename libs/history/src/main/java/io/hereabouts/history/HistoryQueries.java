@@ -233,6 +233,21 @@ public final class HistoryQueries {
         });
     }
 
+    /** Returns whether a range has results of aggregates, for which a {@link #series} without a kind is a level. */
+    public boolean hasResults(TimeRange range) throws HistoryException {
+        return database.read(sql -> {
+            for (MessageSegment segment : MessageSegment.during(sql, range)) {
+                if (segment.hasResults()) {
+                    Select any = new Select("1", segment.table()).during(range).aboutAny(scope, sql.dialect(), segment);
+                    if (!sql.list(any.then("LIMIT 1"), _ -> true).isEmpty()) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        });
+    }
+
     /** Returns visits, the oldest first. */
     public HistoryPage<Visit> visits(VisitSelection visits, Cursor.@Nullable Token after, int limit)
             throws HistoryException {

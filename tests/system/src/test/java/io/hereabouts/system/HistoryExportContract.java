@@ -90,12 +90,13 @@ abstract class HistoryExportContract {
 
         assertThat(csv.lines())
                 .containsExactly(
-                        "entity,entityName,time,topic,lon,lat,replayed,cars,speed,payload.time,lane.id,payload",
-                        "loop/1,Müllerstraße,2026-03-28T09:00:00Z,trips/x,,,true,4,50,,,",
-                        "loop/1,Müllerstraße,2026-03-28T09:30:00Z,trips/x,,,true,0,-1,,,",
-                        "loop/1,Müllerstraße,2026-03-28T10:00:00Z,trips/x,,,true,6,,,,",
-                        "loop/2,'=1+1,2026-03-28T09:00:00Z,trips/x,,,true,1,,noon,007,",
-                        "loop/2,'=1+1,2026-03-29T09:00:00Z,trips/x,,,true,,,,,broken");
+                        "entity,entityName,time,topic,lon,lat,replayed,encoding,"
+                                + "cars,speed,payload.time,lane.id,payload",
+                        "loop/1,Müllerstraße,2026-03-28T09:00:00Z,trips/x,,,true,json,4,50,,,",
+                        "loop/1,Müllerstraße,2026-03-28T09:30:00Z,trips/x,,,true,json,0,-1,,,",
+                        "loop/1,Müllerstraße,2026-03-28T10:00:00Z,trips/x,,,true,json,6,,,,",
+                        "loop/2,'=1+1,2026-03-28T09:00:00Z,trips/x,,,true,json,1,,noon,007,",
+                        "loop/2,'=1+1,2026-03-29T09:00:00Z,trips/x,,,true,text,,,,,broken");
         assertThat(history("messages", "--category=loop", "--format=csv")).isEqualTo(csv);
         assertThat(history("messages", "loop/1", "--fields=speed,cars", "--filter=payload.cars > 0"))
                 .containsPattern("speed +cars\n.* 50 +4\n.* - +6\n2 messages");
@@ -109,8 +110,9 @@ abstract class HistoryExportContract {
                 .isEmpty();
 
         assertThat(Files.readString(file))
-                .startsWith("\uFEFFentity,entityName,time (Europe/Berlin),topic,lon,lat,replayed,cars,lane.id\r\n")
-                .contains("loop/2,'=1+1,2026-03-28 10:00:00,trips/x,,,true,1,'007\r\n", ",2026-03-29 11:00:00,")
+                .startsWith("\uFEFFentity,entityName,time (Europe/Berlin),topic,lon,lat,replayed,encoding,cars,lane.id,"
+                        + "time (UTC offset)\r\n")
+                .contains("loop/2,'=1+1,2026-03-28 10:00:00,trips/x,,,true,json,1,'007,1\r\n", ",2026-03-29 11:00:00,")
                 .isEqualTo(text("history/messages?prefix=loop/&field=cars&field=lane.id&format=excel-csv"
                         + "&timeZone=Europe/Berlin&" + RANGE));
         assertThat(directory.toFile().list()).containsExactly("readings.csv");
@@ -229,10 +231,10 @@ abstract class HistoryExportContract {
         assertThat(history("days", "lorry/1", "--format=excel-csv").lines().skip(1))
                 .containsExactly(
                         "lorry/1,,2026-03-28," + metres.get(0)
-                                + ",2026-03-28 22:00:00,2026-03-28 23:00:00,1,3600,Timber depot",
+                                + ",2026-03-28 22:00:00,2026-03-28 23:00:00,1,3600,Timber depot,1,1",
                         "lorry/1,,2026-03-29," + metres.get(1)
-                                + ",2026-03-29 08:00:00,2026-03-29 23:59:00,1,28800,Timber depot",
-                        "lorry/1,,2026-03-30,0,2026-03-30 00:00:00,2026-03-30 00:01:00,0,0,");
+                                + ",2026-03-29 08:00:00,2026-03-29 23:59:00,1,28800,Timber depot,2,2",
+                        "lorry/1,,2026-03-30,0,2026-03-30 00:00:00,2026-03-30 00:01:00,0,0,,2,2");
         assertThat(history("days", "--prefix=lorry/"))
                 .contains("FIRST FIX", "8:00:00", "4 days from 2026-03-28T00:00:00+01:00");
     }
