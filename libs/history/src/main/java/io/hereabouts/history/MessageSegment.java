@@ -118,6 +118,10 @@ record MessageSegment(
         return where(sql, "kind <> 'REPLACED' AND " + OVERLAPS, range.from(), range.to());
     }
 
+    static List<MessageSegment> ofReplacedDuring(Sql sql, TimeRange range) throws SQLException {
+        return where(sql, "kind = 'REPLACED' AND " + OVERLAPS, range.from(), range.to());
+    }
+
     /** Returns the segments that a past state reads: those of feeds by their arrivals, and others by event times. */
     static List<MessageSegment> ofStateDuring(Sql sql, TimeRange range) throws SQLException {
         String condition = "CASE WHEN kind IN ('FEED', 'FEED_DUPLICATES') THEN last_arrived >= ? AND first_arrived < ?"

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -47,8 +48,18 @@ final class MessageTables {
         insertAll(sql, kept.stream().filter(message -> !message.isOnlyFix()));
         List<Message> fixes = kept.stream().filter(Message::isOnlyFix).toList();
         if (!fixes.isEmpty()) {
-            insertAll(sql, StoredFixes.withoutRepeated(sql, fixes).stream());
+            List<Message> added = StoredFixes.withoutRepeated(sql, fixes);
+            insertAll(sql, added.stream());
+            ReplayedMessages.keepDuplicates(sql, replayedBesides(added, fixes));
         }
+    }
+
+    /** Returns each replayed fix once that is not among the added ones. */
+    private static List<Message> replayedBesides(List<Message> added, List<Message> fixes) {
+        Map<List<Object>, Message> rest = new HashMap<>();
+        fixes.stream().filter(fix -> fix.segment().replayed()).forEach(fix -> rest.putIfAbsent(fix.key(), fix));
+        added.stream().filter(fix -> fix.segment().replayed()).forEach(fix -> rest.remove(fix.key()));
+        return List.copyOf(rest.values());
     }
 
     static void insertAll(Sql sql, Stream<Message> messages) throws SQLException {
@@ -94,6 +105,9 @@ final class MessageTables {
             if (other.id() != id) {
                 List<Message> candidates =
                         added.stream().filter(other::mayContain).toList();
+                if (key.replayed() != other.replayed()) {
+                    ReplayedMessages.keepDuplicates(sql, candidates, other);
+                }
                 if (key.replayed() && !other.replayed()) {
                     deleteIfIn(sql, MessageSegment.table(id), other.table(), candidates);
                 } else {

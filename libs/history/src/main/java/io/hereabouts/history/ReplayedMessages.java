@@ -84,8 +84,43 @@ final class ReplayedMessages {
                 stored.stream().filter(each -> !isLatest(each.message, latest)).toList();
         delete(sql, replaced);
         replaced.forEach(each -> hidden.add(each.message));
-        MessageTables.insertAll(sql, hidden.stream().map(each -> each.withKind(Kind.REPLACED)));
+        hide(sql, hidden);
         return shown;
+    }
+
+    private static void hide(Sql sql, List<Message> messages) throws SQLException {
+        MessageTables.insertAll(sql, messages.stream().map(each -> each.withKind(Kind.REPLACED)));
+    }
+
+    /**
+     * Keeps hidden copies of replayed messages that the history does not show, because it has their duplicates. An undo
+     * needs them to find the messages that they have replaced.
+     */
+    static void keepDuplicates(Sql sql, List<Message> duplicates) throws SQLException {
+        if (mayHaveReplaced(sql, duplicates)) {
+            hide(
+                    sql,
+                    duplicates.stream()
+                            .filter(each -> each.replay() != ReplayTable.NO_ID)
+                            .toList());
+        }
+    }
+
+    /** Does the same for live messages that are added beside a segment of replays, or the other way around. */
+    static void keepDuplicates(Sql sql, List<Message> added, MessageSegment other) throws SQLException {
+        if (mayHaveReplaced(sql, added)) {
+            List<Message> stored = Lists.transform(inSlotsOf(sql, List.of(other), added), Stored::message);
+            Set<List<Object>> live = new HashSet<>(Lists.transform(other.replayed() ? added : stored, Message::key));
+            List<Message> replayed = other.replayed() ? stored : added;
+            keepDuplicates(
+                    sql,
+                    replayed.stream().filter(each -> live.contains(each.key())).toList());
+        }
+    }
+
+    private static boolean mayHaveReplaced(Sql sql, List<Message> messages) throws SQLException {
+        return !messages.isEmpty()
+                && !MessageSegment.ofReplacedDuring(sql, rangeOf(messages)).isEmpty();
     }
 
     /** A message without an id replaces nothing, because nobody could undo that. */
@@ -119,24 +154,20 @@ final class ReplayedMessages {
 
     private static boolean undoSomeIn(Sql sql, MessageSegment segment, long replay, Instant undone)
             throws SQLException {
-        String isUndone = "replay = ? AND arrived <= ?";
-        if (segment.kind() == Kind.REPLACED) {
-            return EventTables.delete(sql, segment.table(), isUndone, replay, undone);
-        }
         List<Stored> rows = sql.list(
                 new Select(columnsOf(segment), segment.table())
-                        .where(isUndone, replay, undone)
+                        .where("replay = ? AND arrived <= ?", replay, undone)
                         .then("LIMIT " + ROWS_PER_STEP),
                 row -> read(sql, segment, row));
         if (rows.isEmpty()) {
             return false;
         }
-        delete(sql, rows);
+        // A hidden message can have replaced others too. Inserting them again decides which of them are shown.
         List<Message> deleted = Lists.transform(rows, Stored::message);
-        List<MessageSegment> ofReplaced = MessageSegment.all(sql).stream()
-                .filter(other -> other.kind() == Kind.REPLACED)
-                .toList();
-        List<Stored> replaced = inSlotsOf(sql, ofReplaced, deleted);
+        List<Stored> replaced = inSlotsOf(sql, MessageSegment.ofReplacedDuring(sql, rangeOf(deleted)), deleted);
+        if (segment.kind() != Kind.REPLACED) {
+            delete(sql, rows);
+        }
         if (!replaced.isEmpty()) {
             delete(sql, replaced);
             MessageTables.insert(sql, Lists.transform(replaced, each -> each.message.withKind(Kind.REPLAYED)));

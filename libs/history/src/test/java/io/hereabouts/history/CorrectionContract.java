@@ -96,6 +96,16 @@ abstract class CorrectionContract {
         messages.add(tick(), VAN, of(replay, Publications.fix("fleet/7", at(minute), 1, payload)));
     }
 
+    /** Replays a message of minute 5 whose fix is from minute 1. */
+    private void olderFix(String replay, double lon) {
+        Publication message = of(replay, Publications.fix("fleet/7", at(5), 1, "1"));
+        message.put("location", new LonLat(lon, 0.0, 0f, true, at(1).toEpochMilli()));
+        List<UserProperty> properties = new ArrayList<>(message.getUserProperties());
+        properties.add(new UserProperty(NAMES.eventTime(), at(5).toString()));
+        message.put("userProperties", properties);
+        messages.add(tick(), VAN, message);
+    }
+
     private void period(String replay, int first, int last, boolean hasFixes, String... untested) {
         var period = new ReplayPeriod(
                 replay,
@@ -212,6 +222,44 @@ abstract class CorrectionContract {
         assertThat(rows()).containsExactly("1 {\"n\":1}");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRestoreARowWhoseCorrectionEqualsALiveMessage(boolean isLiveLate) throws Exception {
+        Publication live = Publications.dated("fleet/7", at(1), 1, "1");
+        if (!isLiveLate) {
+            messages.add(tick(), VAN, live);
+        }
+        row("a", 1, "2");
+        assertThat(rows()).contains("1 2");
+        row("b", 1, "1");
+        assertThat(rows()).containsExactly("1 1");
+        if (isLiveLate) {
+            messages.add(tick(), VAN, live);
+            assertThat(rows()).containsExactly("1 1");
+        }
+        row("c", 1, "3");
+        assertThat(rows()).containsExactly("1 1", "1 3");
+
+        undo("c");
+        assertThat(rows()).containsExactly("1 1");
+        undo("b");
+        assertThat(rows()).containsExactly("1 1", "1 2");
+        undo("a");
+        assertThat(rows()).containsExactly("1 1");
+    }
+
+    @Test
+    void shouldRestoreAFixWhoseCorrectionEqualsALiveFix() throws Exception {
+        messages.add(tick(), VAN, Publications.dated("fleet/7", at(1), 1, "1"));
+        olderFix("a", 2);
+        assertThat(rows()).containsExactly("1 1", "1 null");
+        olderFix("b", 1);
+        assertThat(rows()).containsExactly("1 1");
+
+        undo("b");
+        assertThat(rows()).containsExactly("1 1", "1 null");
+    }
+
     @Test
     void shouldShowTheLastReplayThatIsLeftInWhicheverOrderTheyAreUndone() throws Exception {
         for (String replay : List.of("1", "2", "3")) {
@@ -255,12 +303,7 @@ abstract class CorrectionContract {
     @Test
     void shouldReplaceAFixThatIsOlderThanItsMessage() throws Exception {
         for (String replay : List.of("a", "b")) {
-            Publication message = of(replay, Publications.fix("fleet/7", at(5), 1, "1"));
-            message.put("location", new LonLat(1.0, 0.0, 0f, true, at(1).toEpochMilli()));
-            List<UserProperty> properties = new ArrayList<>(message.getUserProperties());
-            properties.add(new UserProperty(NAMES.eventTime(), at(5).toString()));
-            message.put("userProperties", properties);
-            messages.add(tick(), VAN, message);
+            olderFix(replay, 1);
             assertThat(rows()).containsExactly("1 null");
         }
         undo("a");
