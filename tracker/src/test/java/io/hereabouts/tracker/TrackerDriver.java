@@ -23,8 +23,10 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -160,6 +162,14 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
                 processor.close();
             }
         };
+    }
+
+    /** Publishes the request to undo a replay. */
+    public void undo(String replay) {
+        publish(
+                new String(Keys.forgetPrefix(), UTF_8),
+                message(TrackerTopics.ERASE, CorrectionRequest.NO_ENTITY)
+                        .setCorrelationData(CorrectionRequest.undo("1", replay).encode()));
     }
 
     /** Starts a new task on a copy of the state store, as another tracker does after a failover. */

@@ -3,6 +3,7 @@ package io.hereabouts.schemas.state;
 import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StatePayload;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * counts from {@code time}.
  */
 public record Measured(long time, long arrival) {
+
+    /** The order in which values replace each other. */
+    static final Comparator<Measured> ORDER =
+            Comparator.comparingLong(Measured::time).thenComparingLong(Measured::arrival);
 
     /**
      * Returns the time from which the age of a whole entity counts: that of its fix, or else that of its newest

@@ -145,6 +145,18 @@ final class ObjectValue {
         onReplaced(stored.replacedAt);
     }
 
+    /** Adds the fields of another stored value whose newest message is not newer, unless this one has newer fields. */
+    void addFieldsOf(ObjectValue older) {
+        for (Field field : older.fields.values()) {
+            Field own = fields.get(field.name);
+            if (own == null || Measured.ORDER.compare(field.measured, own.measured) > 0) {
+                fields.put(field.name, field);
+                encoded = null;
+            }
+        }
+        onReplaced(Math.max(replacedAt, older.replacedAt));
+    }
+
     /** Removes the fields that are older than a payload that was no object. */
     void onReplaced(long time) {
         if (time != 0) {

@@ -83,6 +83,33 @@ public record Values(List<StatePayload> payloads) {
         return with(message.toStored(), onLimit);
     }
 
+    /** Returns the values after the messages of both. If two are from the same moment, {@code other} wins. */
+    public Values mergedWith(Values other) {
+        Values all = this;
+        for (StatePayload theirs : other.payloads) {
+            StatePayload own = on(theirs.getTopic());
+            all = all.with(own == null ? theirs : merged(own, theirs), _ -> {});
+        }
+        return all;
+    }
+
+    private static StatePayload merged(StatePayload first, StatePayload second) {
+        boolean isFirstNewer = Measured.ORDER.compare(Measured.of(first), Measured.of(second)) > 0;
+        StatePayload newer = isFirstNewer ? first : second;
+        StatePayload older = isFirstNewer ? second : first;
+        ObjectValue object = ObjectValue.of(newer);
+        if (object == null) {
+            return newer;
+        }
+        ObjectValue before = ObjectValue.of(older);
+        if (before == null) {
+            object.onReplaced(older.getTime());
+        } else {
+            object.addFieldsOf(before);
+        }
+        return object.toStored();
+    }
+
     /** Returns the values after a message that replaces the value of its topic name, whatever its time. */
     public Values replacedBy(String topic, ByteBuffer payload, Measured measured) {
         return with(limited(topic, payload, measured), _ -> {});

@@ -5,12 +5,12 @@ import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
-import io.hereabouts.tracker.message.StateBudget.Part;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replays that have left something in the state of one entity, the most recently active one last. They tell which
- * replay has caused an event, what the history must replace, and what a {@link ReplayUndo} removes.
+ * replay has caused an event, what the history must replace, and what a {@link ReplayUndo} removes. Each keeps its own
+ * values and its newest trip, so that an undo can restore the state from those that are left.
  *
  * <p>An instance is a working copy that belongs to an {@link EntityTrack}. Times are epoch milliseconds. Not
  * thread-safe.
@@ -27,6 +28,12 @@ final class EntityReplays {
 
     /** Limits the state if each message has another id. An undo misses the values of older replays. */
     private static final int MAX_REPLAYS = 32;
+
+    /** The number of replays that stay although later ones have replaced all of their state. Each message writes them. */
+    private static final int RESTORABLE_REPLAYS = 8;
+
+    /** The limit for the values and trips of the replays that are not active. */
+    private static final int MAX_KEPT_BYTES = 48 << 10;
 
     /** A parked device repeats an old fix, which must not stretch the period over the days before. */
     private static final long MAX_FIX_AGE = Duration.ofHours(1).toMillis();
@@ -56,17 +63,19 @@ final class EntityReplays {
         long time = report.reading().time();
         long fixTime = report.fix() == null ? time : report.fix().time();
         replays = new ArrayList<>(replays);
+        if (!isActive(id)) {
+            suspendActive(report.appendedAt());
+        }
         AppliedReplay before = remove(id);
         if (before == null) {
+            makeRoom();
             before = begin(id, time, report.appendedAt());
         }
         Values own = new Values(before.getOwnPayloads());
-        boolean isHidden = !id.equals(ReplayId.NONE)
-                && values.replayed().newestTime().orElse(Long.MIN_VALUE) > Math.max(time, before.getUntil());
-        if (!alarms.hasAlarmsOnState()) {
-            own = Values.NONE;
-        } else if (isHidden || !own.payloads().isEmpty()) {
-            own = own.after(report.topic(), report.publication().getPayload(), new Measured(time, report.appendedAt()));
+        // All values are from an entity's only replay, so that case needs no copy.
+        if (!replays.isEmpty() || !own.payloads().isEmpty()) {
+            var measured = new Measured(Math.min(time, report.appendedAt()), report.appendedAt());
+            own = own.after(report.topic(), report.publication().getPayload(), measured);
         }
         replays.add(new AppliedReplay(
                 id,
@@ -78,7 +87,7 @@ final class EntityReplays {
                 before.getHasFixes() || report.fix() != null,
                 /* reported= */ false,
                 own.payloads(),
-                before.getPayloadsBefore(),
+                List.of(),
                 before.getTripBefore()));
     }
 
@@ -91,20 +100,55 @@ final class EntityReplays {
         return null;
     }
 
-    /** Only the last replay keeps what the latest state has shown before it, so that the state stays small. */
-    private AppliedReplay begin(String id, long time, long arrival) {
-        replays.removeIf(replay -> replay.getReported() && !hasLeftState(replay));
+    /** Saves the values and the trip of the active replay, before another replay displaces them. */
+    private void suspendActive(long arrival) {
+        Values all = values.replayed().onTopics(topic -> !TrackerTopics.isAggregate(topic));
+        if (replays.isEmpty()) {
+            if (all.payloads().isEmpty() && alarms.where().replayed().newest() == null) {
+                return;
+            }
+            // Version 4.2.0 has not listed its replays.
+            replays.add(AppliedReplay.newBuilder(begin(ReplayId.NONE, 0, 0))
+                    .setLastArrival(arrival - 1)
+                    .build());
+        }
+        AppliedReplay active = replays.removeLast();
+        AppliedReplay.Builder saved = AppliedReplay.newBuilder(active);
+        if (replays.isEmpty() && active.getOwnPayloads().isEmpty()) {
+            saved.setOwnPayloads(all.payloads());
+        }
+        ReplayedTrip kept = active.getTripBefore();
+        for (ReplayedTrip trip : alarms.where().replayed().toRecords()) {
+            if (trip.getReplay().equals(active.getId())
+                    && (kept == null || trip.getFix().getTime() >= kept.getFix().getTime())) {
+                kept = trip;
+            }
+        }
+        replays.add(saved.setTripBefore(kept).build());
+        long bytes = 0;
+        for (int index = replays.size() - 1; index >= 0; index--) {
+            AppliedReplay replay = replays.get(index);
+            bytes += StateBudget.bytesOf(replay);
+            if (bytes > MAX_KEPT_BYTES) {
+                replays.set(
+                        index,
+                        AppliedReplay.newBuilder(replay)
+                                .setOwnPayloads(List.of())
+                                .setTripBefore(null)
+                                .build());
+            }
+        }
+    }
+
+    private void makeRoom() {
+        replays.subList(0, Math.max(0, replays.size() + 1 - RESTORABLE_REPLAYS))
+                .removeIf(replay -> replay.getReported() && !hasLeftState(replay));
         if (replays.size() == MAX_REPLAYS) {
             replays.removeFirst();
         }
-        replays.replaceAll(replay -> AppliedReplay.newBuilder(replay)
-                .setOwnPayloads(List.of())
-                .setPayloadsBefore(List.of())
-                .setTripBefore(null)
-                .build());
-        boolean canBeUndone = !id.equals(ReplayId.NONE);
-        ReplayedTrip trip = alarms.where().replayed().newest();
-        boolean keepsTrip = canBeUndone && alarms.budget().grow(Part.PAST, StateBudget.bytesOf(trip));
+    }
+
+    private static AppliedReplay begin(String id, long time, long arrival) {
         return new AppliedReplay(
                 id,
                 time,
@@ -115,8 +159,8 @@ final class EntityReplays {
                 /* hasFixes= */ false,
                 /* reported= */ false,
                 List.of(),
-                canBeUndone ? values.replayed().payloads() : List.of(),
-                keepsTrip ? trip : null);
+                List.of(),
+                /* tripBefore= */ null);
     }
 
     private boolean hasLeftState(AppliedReplay replay) {
@@ -138,9 +182,15 @@ final class EntityReplays {
 
     /** Returns the values at the last replayed message. The newer values of other replays do not hide them. */
     Values valuesOfActive() {
-        boolean hasOwn =
-                !replays.isEmpty() && !replays.getLast().getOwnPayloads().isEmpty();
-        return hasOwn ? new Values(replays.getLast().getOwnPayloads()) : values.replayed();
+        AppliedReplay active = replays.isEmpty() ? null : replays.getLast();
+        return active != null && isHidden(active) ? new Values(active.getOwnPayloads()) : values.replayed();
+    }
+
+    private boolean isHidden(AppliedReplay replay) {
+        return alarms.hasAlarmsOnState()
+                && !replay.getId().equals(ReplayId.NONE)
+                && !replay.getOwnPayloads().isEmpty()
+                && values.replayed().newestTime().orElse(Long.MIN_VALUE) > replay.getUntil();
     }
 
     /** Returns the id of the replay to which a replayed event or fix with this time belongs. */

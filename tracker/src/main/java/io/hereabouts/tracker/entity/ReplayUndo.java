@@ -4,19 +4,17 @@ import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StatePayload;
-import io.hereabouts.schemas.avro.StoredWaitingFix;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Values;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes what a replay has left in the state of an entity: values, trips and alarms. If it was the entity's last
- * replay, the values and the position from before it come back. An undo causes no event. Stateless.
+ * Removes what a replay has left in the state of an entity: values, trips and alarms. The values and the position of
+ * the other replays come back. An undo causes no event. Stateless.
  */
 final class ReplayUndo {
 
@@ -24,19 +22,20 @@ final class ReplayUndo {
 
     /** Returns the state without a replay, or null if nothing else is left. */
     static @Nullable TrackedEntity without(AppliedReplay replay, TrackedEntity state) {
+        List<AppliedReplay> others = state.getReplays().stream()
+                .filter(other -> !other.getId().equals(replay.getId()))
+                .toList();
+        // A fix that waits is released as soon as another replay becomes active.
+        boolean isActive = state.getReplays().getLast().getId().equals(replay.getId());
         TrackedEntity rest = TrackedEntity.newBuilder(state)
                 .setWritten(false)
-                .setReplayedPayloads(valuesAfter(replay, state))
-                .setReplayedTrips(tripsAfter(replay, state))
+                .setReplayedPayloads(valuesAfter(replay, others, state))
+                .setReplayedTrips(tripsAfter(replay, others, state))
                 .setAlarmTracks(state.getAlarmTracks().stream()
                         .map(track -> without(replay, track))
                         .toList())
-                .setWaitingReplayedFix(
-                        isFrom(replay, state.getWaitingReplayedFix()) ? null : state.getWaitingReplayedFix())
-                .setReplays(state.getReplays().stream()
-                        .filter(other -> !other.getId().equals(replay.getId()))
-                        .map(other -> without(replay, other))
-                        .toList())
+                .setWaitingReplayedFix(isActive ? null : state.getWaitingReplayedFix())
+                .setReplays(others)
                 .build();
         boolean isEmpty = rest.getFix() == null
                 && rest.getPayloads().isEmpty()
@@ -46,39 +45,31 @@ final class ReplayUndo {
         return isEmpty ? null : rest;
     }
 
-    private static List<StatePayload> valuesAfter(AppliedReplay replay, TrackedEntity state) {
-        List<StatePayload> all = Objects.requireNonNullElse(state.getReplayedPayloads(), List.of());
-        Values others = new Values(without(replay, all));
-        Values before = new Values(replay.getPayloadsBefore()).onTopics(topic -> !TrackerTopics.isAggregate(topic));
-        List<StatePayload> payloads = new ArrayList<>(
-                before.onTopics(topic -> others.on(topic) == null).payloads());
-        for (StatePayload other : others.payloads()) {
-            // If the replay has replaced only some older fields of a payload, these come back too.
-            StatePayload earlier = before.on(other.getTopic());
-            payloads.add(
-                    earlier != null && earlier.getTime() == other.getTime() && earlier.getDelay() == other.getDelay()
-                            ? earlier
-                            : other);
+    /** Removes all values that have arrived during the replay, because those of simultaneous replays come back. */
+    private static List<StatePayload> valuesAfter(
+            AppliedReplay replay, List<AppliedReplay> others, TrackedEntity state) {
+        Values all = new Values(Objects.requireNonNullElse(state.getReplayedPayloads(), List.of()));
+        Values rest = all.onlyFresh(measured -> !EntityReplays.hasSet(replay, measured))
+                .mergedWith(all.onTopics(TrackerTopics::isAggregate));
+        for (AppliedReplay other : others) {
+            rest = rest.mergedWith(new Values(other.getOwnPayloads()));
         }
-        payloads.sort(Comparator.comparingLong(StatePayload::getTime));
-        return payloads;
+        return rest.payloads();
     }
 
-    private static List<StatePayload> without(AppliedReplay replay, List<StatePayload> payloads) {
-        Values all = new Values(payloads);
-        Values rest = all.onlyFresh(measured -> !EntityReplays.hasSet(replay, measured));
-        return payloads.stream()
-                .map(each -> TrackerTopics.isAggregate(each.getTopic()) ? each : rest.on(each.getTopic()))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    private static List<ReplayedTrip> tripsAfter(AppliedReplay replay, TrackedEntity state) {
+    private static List<ReplayedTrip> tripsAfter(
+            AppliedReplay replay, List<AppliedReplay> others, TrackedEntity state) {
         List<ReplayedTrip> trips = new ArrayList<>(state.getReplayedTrips());
         trips.removeIf(trip -> trip.getReplay().equals(replay.getId()));
-        ReplayedTrip before = replay.getTripBefore();
-        if (before != null && (trips.isEmpty() || trips.getLast().getFix().getTime() < before.getSince())) {
-            trips.add(before);
+        for (AppliedReplay other : others.reversed()) {
+            ReplayedTrip kept = other.getTripBefore();
+            long end =
+                    trips.isEmpty() ? Long.MIN_VALUE : trips.getLast().getFix().getTime();
+            if (kept != null && kept.getFix().getTime() > end) {
+                trips.add(ReplayedTrip.newBuilder(kept)
+                        .setSince(Math.max(kept.getSince(), end + 1))
+                        .build());
+            }
         }
         return trips;
     }
@@ -89,22 +80,5 @@ final class ReplayUndo {
                         .filter(span -> !span.getReplay().equals(replay.getId()))
                         .toList())
                 .build();
-    }
-
-    /** Keeps the undo of a later replay from bringing an undone replay back. */
-    private static AppliedReplay without(AppliedReplay replay, AppliedReplay other) {
-        ReplayedTrip trip = other.getTripBefore();
-        return AppliedReplay.newBuilder(other)
-                .setPayloadsBefore(without(replay, other.getPayloadsBefore()))
-                .setTripBefore(trip == null || trip.getReplay().equals(replay.getId()) ? null : trip)
-                .build();
-    }
-
-    private static boolean isFrom(AppliedReplay replay, @Nullable StoredWaitingFix waiting) {
-        if (waiting == null) {
-            return false;
-        }
-        long arrival = waiting.getMessages().getFirst().getAppendedAt();
-        return arrival >= replay.getFirstArrival() && arrival <= replay.getLastArrival();
     }
 }

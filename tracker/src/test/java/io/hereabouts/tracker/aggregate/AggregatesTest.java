@@ -2,6 +2,7 @@ package io.hereabouts.tracker.aggregate;
 
 import static io.hereabouts.tracker.TrackerDriver.site;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -359,6 +360,23 @@ class AggregatesTest {
                 .filteredOn(event -> event.getTopic().endsWith("busy/raised"))
                 .extracting(event -> ReplayedProperty.isIn(event, UserPropertyNames.DEFAULT))
                 .containsExactly(true, false);
+    }
+
+    @Test
+    void shouldReturnToTheLiveResultWhenAReplayIsUndone() throws Exception {
+        tracker.useRules(BUSES);
+        tracker.publish(
+                "bus/2017",
+                tracker.replayed(0.5, 1.5, 1_490_000_000_000L)
+                        .setUserProperties(ReplayedProperty.marks("a", UserPropertyNames.DEFAULT)));
+        assertThat(results()).containsEntry("district/west", "{members:1,reporting:1}");
+
+        tracker.undo("a");
+
+        assertThat(results()).containsEntry("district/west", "{members:0,reporting:0}");
+        assertThat(requireNonNull(tracker.states().get("district/west")).getPayloads())
+                .extracting(each -> UTF_8.decode(each.getPayload()).toString())
+                .containsExactly("{\"members\":0,\"reporting\":0}");
     }
 
     @Test

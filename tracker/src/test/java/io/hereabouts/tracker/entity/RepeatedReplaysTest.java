@@ -8,12 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.kafka.Keys;
-import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.tracker.TrackerDriver;
 import java.nio.file.Path;
@@ -26,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays with ids, each of which is evaluated anew, and can be undone. */
@@ -70,10 +68,7 @@ class RepeatedReplaysTest {
     }
 
     private void undo(String replay) {
-        tracker.publish(
-                new String(Keys.forgetPrefix(), UTF_8),
-                tracker.message(TrackerTopics.ERASE, CorrectionRequest.NO_ENTITY)
-                        .setCorrelationData(CorrectionRequest.undo("1", replay).encode()));
+        tracker.undo(replay);
         tracker.pass(Duration.ofSeconds(2));
     }
 
@@ -210,6 +205,63 @@ class RepeatedReplaysTest {
         assertThat(shown()).isEqualTo(ROAD + " b");
         undo("b");
         assertThat(tracker.states().get("van/7")).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c, b, a", "b, c, a", "a, c, b", "c, a, b"})
+    void shouldShowTheReplayThatIsLeftAfterTwoUndos(String first, String second, String left) throws Exception {
+        List<String> ids = List.of("a", "b", "c");
+        ids.forEach(id -> replay(id, 0, ROAD, ROAD + ids.indexOf(id) * 0.001));
+
+        undo(first);
+        tracker.failOver();
+        undo(second);
+        assertThat(shown()).isEqualTo((ROAD + ids.indexOf(left) * 0.001) + " " + left);
+        undo(left);
+        assertThat(tracker.states().get("van/7")).isNull();
+    }
+
+    @Test
+    void shouldShowTheValuesThatAnUndoneLaterDayHasHidden() throws Exception {
+        replay("tuesday", DAY, ROAD, ROAD);
+        replay("monday", 0, ROAD, DEPOT);
+
+        undo("tuesday");
+
+        assertThat(shown()).isEqualTo(DEPOT + " monday");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void shouldKeepTheStateOfASimultaneousReplay(String undone, String left) throws Exception {
+        for (int minute = 0; minute < 3; minute++) {
+            for (String id : List.of("a", "b")) {
+                String payload = "{\"by\":\"%s\",\"%1$s\":%d}".formatted(id, minute);
+                double lon = id.equals(left) ? ROAD + minute * 0.001 : ROAD;
+                publish(id, minute, tracker.fix(lon, 52.5).setPayload(UTF_8.encode(payload)));
+                tracker.pass(Duration.ofMillis(10));
+            }
+        }
+
+        undo(undone);
+        assertThat(shown()).isEqualTo((ROAD + 0.002) + " {\"by\":\"%s\",\"%1$s\":2}".formatted(left));
+        undo(left);
+        assertThat(tracker.states().get("van/7")).isNull();
+    }
+
+    @Test
+    void shouldKeepTheFieldOfAnOldReplayThroughManyOthers() throws Exception {
+        publish(ReplayId.NONE, 0, tracker.message("fleet/7", "{\"seats\":3}"));
+        for (int day = 1; day <= 40; day++) {
+            tracker.pass(Duration.ofSeconds(2));
+            publish("day" + day, day * DAY, tracker.message("fleet/7", "{\"day\":" + day + "}"));
+        }
+        for (int day = 40; day > 33; day--) {
+            undo("day" + day);
+        }
+
+        assertThat(UTF_8.decode(van().getPayloads().getFirst().getPayload()).toString())
+                .isEqualTo("{\"day\":33,\"seats\":3}");
     }
 
     @Test
