@@ -6,6 +6,7 @@ import io.hereabouts.model.geofence.Location;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,14 +32,19 @@ final class EventTables {
         }
         markMoving(sql, moving);
         List<Event> events = Erasures.withoutErasedEncounters(sql, all);
+        insertRows(sql, events.stream().filter(event -> event.json() != null).toList());
+        VisitTable.apply(sql, events);
+        SizeLimit.countWithEvents(sql, events, Event::arrived, SizeLimit::bytesOf);
+    }
+
+    /** Stores events without changing any visit. */
+    static void insertRows(Sql sql, Collection<Event> events) throws SQLException {
         String insert = """
                 INSERT INTO events (entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,
                     distance, reason, replayed, late, arrived, excerpt, payload, replay)
                 VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                 ON CONFLICT (entity, time, hash) DO UPDATE SET arrived = excluded.arrived""";
-        sql.batch(insert, events.stream().filter(event -> event.json() != null).toList(), EventTables::eventRow);
-        VisitTable.apply(sql, events);
-        SizeLimit.countWithEvents(sql, events, Event::arrived, SizeLimit::bytesOf);
+        sql.batch(insert, events, EventTables::eventRow);
     }
 
     /** Stores that entities are moving geofences, each with the time from which its row may expire. */

@@ -1,40 +1,44 @@
 package io.hereabouts.history;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.history.Change.Period;
+import io.hereabouts.history.VisitEdges.Edge;
 import io.hereabouts.schemas.kafka.TaskHeader;
-import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which replayed events the history shows: those that do not lie in the period of a later replay of their
  * entity. The others are kept in {@code replaced_events}, and come back if that replay is undone. The
- * {@link ReplayedVisits} follow the same periods. Stateless.
+ * {@link ReplayedVisits} follow the same periods. A batch looks only at the times that it changes. Stateless.
  */
 final class ReplayedEvents {
 
     private static final int ENTITIES_PER_QUERY = 500;
+    private static final int TIMES_PER_QUERY = 500;
 
     private static final String COLUMNS = "entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,"
             + " distance, reason, replayed, late, arrived, excerpt, payload, replay";
 
-    /** The stored form of a {@link ReplayPeriod}. Both of its ends are inclusive. */
-    record Evaluated(long replay, Instant first, Instant last, boolean hasFixes, Set<String> untested) {
+    private static final Range<Instant> ALL_TIMES = Range.closed(TimeRange.ALL.from(), TimeRange.ALL.to());
 
-        boolean replaces(Instant time, String event, String rule) {
-            boolean isOfAlarm = event.equals("raised") || event.equals("cleared");
-            return !time.isBefore(first) && !time.isAfter(last) && (isOfAlarm ? !untested.contains(rule) : hasFixes);
-        }
-    }
+    /** A replayed event of the tracker, which is either in {@code events} or in {@code replaced_events}. */
+    private record Stored(long hash, long replay, Edge edge, boolean isShown) {}
 
     private ReplayedEvents() {}
 
@@ -42,68 +46,64 @@ final class ReplayedEvents {
     static void apply(Sql sql, List<Change> changes) throws SQLException {
         Map<List<Object>, Period> periods = new LinkedHashMap<>();
         List<Event> events = new ArrayList<>();
-        Set<String> replayed = new TreeSet<>();
+        Map<String, Long> replays = new HashMap<>();
+        Map<String, Range<Instant>> changed = new TreeMap<>();
         for (Change change : changes) {
             if (change instanceof Period period) {
-                periods.put(List.of(period.entity(), period.details().replay()), period);
-                replayed.add(period.entity());
+                periods.put(ReplayPeriods.keyOf(period), period);
+                replays.put(period.entity(), ReplayTable.keyOf(period.details().replay()));
             } else if (change instanceof Event event) {
                 events.add(event);
-                if (event.details().replayed()) {
-                    replayed.add(event.details().entity());
+                RecordedEvent details = event.details();
+                if (details.replayed()) {
+                    replays.put(details.entity(), event.replay());
+                    changed.merge(details.entity(), Range.singleton(details.time()), Range::span);
                 }
             }
         }
-        store(sql, List.copyOf(periods.values()));
+        ReplayPeriods.store(sql, periods.values()).forEach((id, times) -> changed.merge(id, times, Range::span));
         if (!events.isEmpty()) {
             EventTables.insert(sql, events);
         }
-        for (List<String> some : Lists.partition(List.copyOf(replayed), ENTITIES_PER_QUERY)) {
-            for (String entity : withOverlaps(sql, some)) {
-                reconcile(sql, entity);
+        for (var some : Lists.partition(List.copyOf(changed.entrySet()), ENTITIES_PER_QUERY)) {
+            for (var each : withOverlaps(sql, some, replays)) {
+                reconcile(sql, each.getKey(), each.getValue());
             }
         }
     }
 
-    private static void store(Sql sql, List<Period> periods) throws SQLException {
-        sql.batch(
-                "INSERT INTO replay_periods VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (entity, replay)"
-                        + " DO UPDATE SET untested = excluded.untested, arrived = excluded.arrived, "
-                        + String.join(
-                                ", ",
-                                ReplayTable.extend("replay_periods", "first_time", "<"),
-                                ReplayTable.extend("replay_periods", "last_time", ">"),
-                                ReplayTable.extend("replay_periods", "messages", ">"),
-                                ReplayTable.extend("replay_periods", "has_fixes", ">")),
-                periods,
-                each -> {
-                    ReplayPeriod period = each.details();
-                    return List.of(
-                            each.entity(),
-                            ReplayTable.keyOf(period.replay()),
-                            period.replay(),
-                            Instant.ofEpochMilli(period.since()),
-                            Instant.ofEpochMilli(period.until()),
-                            Instant.ofEpochMilli(period.began()),
-                            period.messages(),
-                            period.hasFixes(),
-                            String.join("\n", period.untested()),
-                            each.arrived());
-                });
+    /**
+     * Returns the entities that have events or visits at their changed times, which more than one replay concerns.
+     *
+     * @param replays any one of the replays that have changed each entity
+     */
+    private static List<Map.Entry<String, Range<Instant>>> withOverlaps(
+            Sql sql, List<Map.Entry<String, Range<Instant>>> changed, Map<String, Long> replays) throws SQLException {
+        List<Object> values = new ArrayList<>();
+        for (int index = 0; index < changed.size(); index++) {
+            String entity = changed.get(index).getKey();
+            Range<Instant> times = changed.get(index).getValue();
+            long replay = requireNonNull(replays.get(entity));
+            Collections.addAll(values, index, entity, replay, times.lowerEndpoint(), times.upperEndpoint());
+        }
+        String listed = "(WITH listed (number, listed_id, listed_replay, listed_from, listed_to) AS ("
+                + Sql.rows(changed.size(), 5) + ") SELECT * FROM listed) found";
+        String ofOther = "(replay <> listed_replay OR EXISTS (SELECT 1 FROM replay_periods p"
+                + " WHERE p.entity = listed_id AND p.replay <> listed_replay AND p.last_time >= listed_from))";
+        String continuesOther = "entered < (SELECT first_time FROM replay_periods p"
+                + " WHERE p.entity = listed_id AND p.replay = listed_replay)";
+        String event = "replayed AND time >= listed_from AND time <= listed_to";
+        String visit = ReplayedVisits.END + " >= listed_from AND entered <= listed_to";
+        String overlaps = String.join(
+                " OR ",
+                hasRow("replaced_events", event),
+                hasRow("events", event + " AND " + ofOther),
+                hasRow("replayed_visits", visit + " AND (" + ofOther + " OR " + continuesOther + ")"));
+        return sql.list(new Select("number", listed, values).where(overlaps), row -> changed.get(row.getInt(1)));
     }
 
-    /** Returns the entities that have a period with an event or a visit of another replay, or with a replaced event. */
-    private static List<String> withOverlaps(Sql sql, List<String> entities) throws SQLException {
-        String inPeriod = "entity = p.entity AND replay <> p.replay AND ";
-        String hasEvent = inPeriod + "replayed AND time >= p.first_time AND time <= p.last_time";
-        String hasVisit = inPeriod + "entered <= p.last_time AND (exited IS NULL OR exited >= p.first_time)";
-        return sql.list(
-                new Select("DISTINCT entity", "replay_periods p")
-                        .where("entity IN " + Sql.placeholders(entities.size()), entities.toArray())
-                        .where("EXISTS (SELECT 1 FROM events WHERE " + hasEvent + ")"
-                                + " OR EXISTS (SELECT 1 FROM replayed_visits WHERE " + hasVisit + ")"
-                                + " OR EXISTS (SELECT 1 FROM replaced_events WHERE " + hasEvent + ")"),
-                row -> row.getString(1));
+    private static String hasRow(String table, String condition) {
+        return "(SELECT 1 FROM " + table + " WHERE entity = listed_id AND " + condition + " LIMIT 1) IS NOT NULL";
     }
 
     /** Deletes the events and visits of a replay for the entities of one task, and restores what they replaced. */
@@ -126,53 +126,75 @@ final class ReplayedEvents {
                         new Select("DISTINCT entity", table).where(isListed, some.toArray()), row -> row.getString(1)));
             }
             for (String entity : withRest) {
-                reconcile(sql, entity);
+                reconcile(sql, entity, ALL_TIMES);
             }
         }
     }
 
-    /** Makes the replayed events and visits of an entity agree with its periods. */
-    private static void reconcile(Sql sql, String entity) throws SQLException {
-        List<Evaluated> periods = sql.list(
-                new Select("replay, first_time, last_time, has_fixes, untested", "replay_periods")
-                        .where("entity = ?", entity)
-                        .then("ORDER BY began, arrived"),
-                row -> new Evaluated(
-                        row.getLong(1),
-                        sql.time(row, 2),
-                        sql.time(row, 3),
-                        row.getBoolean(4),
-                        Set.copyOf(row.getString(5).lines().toList())));
-        Map<Long, List<Evaluated>> later = new TreeMap<>();
-        Map<Long, Instant> starts = new TreeMap<>();
-        for (int index = 0; index < periods.size(); index++) {
-            later.put(periods.get(index).replay, periods.subList(index + 1, periods.size()));
-            starts.put(periods.get(index).replay, periods.get(index).first);
+    /** Makes the replayed events and visits of an entity agree with its periods, after a change at some times. */
+    private static void reconcile(Sql sql, String entity, Range<Instant> changed) throws SQLException {
+        ReplayPeriods periods = ReplayPeriods.of(sql, entity);
+        VisitEdges edges = ReplayedVisits.reconcile(sql, entity, periods, changed);
+        List<Stored> events =
+                read(sql, entity, "time >= ? AND time <= ?", changed.lowerEndpoint(), changed.upperEndpoint());
+        List<Instant> beyond =
+                edges.times().filter(time -> !changed.contains(time)).distinct().toList();
+        for (List<Instant> some : Lists.partition(beyond, TIMES_PER_QUERY)) {
+            read(sql, entity, "time IN " + Sql.placeholders(some.size()), some.toArray()).stream()
+                    .filter(event -> edges.has(event.edge))
+                    .forEach(events::add);
         }
-        // The rows without an id have no period, and count as older than all others.
-        LaterReplays after = replay -> later.getOrDefault(replay, periods);
-        move(sql, entity, "events", "replaced_events", after, true);
-        move(sql, entity, "replaced_events", "events", after, false);
-        ReplayedVisits.reconcile(sql, entity, after, starts);
+        Set<Stored> wanted = new HashSet<>();
+        Set<Edge> withEvent = new HashSet<>();
+        for (Stored event : events) {
+            Edge edge = event.edge;
+            if (!periods.isReplaced(event.replay, edge.time(), edge.event(), edge.collection())
+                    && !edges.isObsolete(edge)) {
+                wanted.add(event);
+                withEvent.add(edge);
+            }
+        }
+        // An event exactly at the beginning or end of a later period stays if that replay could not know it.
+        for (Stored event : events) {
+            if (edges.isShownFrom(event.replay, event.edge) && withEvent.add(event.edge)) {
+                wanted.add(event);
+            }
+        }
+        move(
+                sql,
+                entity,
+                "events",
+                "replaced_events",
+                events.stream().filter(each -> each.isShown && !wanted.contains(each)));
+        move(
+                sql,
+                entity,
+                "replaced_events",
+                "events",
+                events.stream().filter(each -> !each.isShown && wanted.contains(each)));
+        edges.addMissingEvents(sql, entity, withEvent);
     }
 
-    /** Returns the periods of the replays of an entity that began after a given one, the oldest first. */
-    interface LaterReplays {
-        List<Evaluated> than(long replay);
+    private static List<Stored> read(Sql sql, String entity, String times, Object... values) throws SQLException {
+        List<Stored> events = new ArrayList<>();
+        for (String table : List.of("events", "replaced_events")) {
+            events.addAll(sql.list(
+                    new Select("hash, replay, event, rule, geofence, time", table)
+                            .where("entity = ? AND replayed AND (" + VisitEdges.IS_ADDED + ") IS NOT TRUE", entity)
+                            .where(times, values),
+                    row -> new Stored(
+                            row.getLong(1),
+                            row.getLong(2),
+                            new Edge(row.getString(3), row.getString(4), row.getString(5), sql.time(row, 6)),
+                            table.equals("events"))));
+        }
+        return events;
     }
 
-    private static void move(Sql sql, String entity, String from, String to, LaterReplays later, boolean ifReplaced)
+    private static void move(Sql sql, String entity, String from, String to, Stream<Stored> events)
             throws SQLException {
-        List<List<Object>> keys = new ArrayList<>();
-        sql.scan(new Select("time, hash, event, rule, replay", from).where("entity = ? AND replayed", entity), row -> {
-            Instant time = sql.time(row, 1);
-            String event = row.getString(3);
-            String rule = row.getString(4);
-            if (later.than(row.getLong(5)).stream().anyMatch(each -> each.replaces(time, event, rule)) == ifReplaced) {
-                keys.add(List.of(entity, time, row.getLong(2)));
-            }
-            return true;
-        });
+        List<List<?>> keys = events.<List<?>>map(each -> List.of(entity, each.edge.time(), each.hash))
+                .toList();
         String row = " FROM " + from + " WHERE entity = ? AND time = ? AND hash = ?";
         sql.batch(
                 "INSERT INTO " + to + " (" + COLUMNS + ") SELECT " + COLUMNS + row + " ON CONFLICT DO NOTHING",

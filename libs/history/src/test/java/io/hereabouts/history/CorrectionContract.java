@@ -8,7 +8,9 @@ import static io.hereabouts.history.HistoryContract.VAN;
 import static io.hereabouts.history.Publications.NAMES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import com.google.common.base.Splitter;
 import io.hereabouts.history.HistoryContract.Partition;
 import io.hereabouts.history.HistoryCorrections.ListedReplay;
 import io.hereabouts.model.entity.EntityScope;
@@ -25,7 +27,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replacing and undoing replays, and erasing ranges of time, in the database of a {@link HistoryContract}. */
@@ -45,6 +52,8 @@ abstract class CorrectionContract {
     private Partition messages;
     private Partition events;
     private Instant now = NOON;
+    private Runnable onFix = () -> {};
+    private List<String> undetected = List.of();
 
     CorrectionContract(HistoryContract history) {
         this.history = history;
@@ -64,6 +73,8 @@ abstract class CorrectionContract {
     void clear() throws Exception {
         history.clear();
         now = NOON;
+        onFix = () -> {};
+        undetected = List.of();
         messages = history.new Partition();
         events = history.new Partition();
         history.database.write(sql -> {
@@ -114,13 +125,17 @@ abstract class CorrectionContract {
                 tick().toEpochMilli(),
                 2,
                 hasFixes,
-                List.of(untested));
+                List.of(untested),
+                undetected);
         events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, period.toJson()));
     }
 
     private void event(String replay, String kind, String site, int since, int minute) {
-        Publication event =
-                Publications.event(TrackerTopics.EVENTS, kind, site, at(since), at(minute), ", \"replayed\": true");
+        event(TrackerTopics.EVENTS, replay, kind, site, since, minute);
+    }
+
+    private void event(String prefix, String replay, String kind, String site, int since, int minute) {
+        Publication event = Publications.event(prefix, kind, site, at(since), at(minute), ", \"replayed\": true");
         events.add(tick(), VAN, of(replay, event));
     }
 
@@ -374,6 +389,114 @@ abstract class CorrectionContract {
         assertThat(visits()).containsExactly("site/1 30-30");
     }
 
+    /** Replays one fix a minute as the tracker does if it knows no state: at the site for an x, and away for a dot. */
+    private void trip(String replay, int first, String fixes) {
+        int since = -1;
+        for (int minute = first; minute < first + fixes.length(); minute++) {
+            period(replay, first, minute, true);
+            boolean isInside = fixes.charAt(minute - first) == 'x';
+            if (isInside != (since >= 0)) {
+                event(replay, isInside ? "enter" : "exit", "site/1", isInside ? minute : since, minute);
+                since = isInside ? minute : -1;
+            }
+            if (isInside) {
+                event(TrackerTopics.VISITS, replay, "exit", "site/1", since, minute);
+            }
+            onFix.run();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            .xxxxx... | 3 | xx  | enter 1, exit 6
+            .xxxxx... | 3 | xxx.| enter 1, exit 6
+            .xxxxx... | 5 | ... | enter 1, exit 5
+            .xxxxx... | 6 | ..  | enter 1, exit 6
+            .xxxxx... | 3 | ..  | enter 1, exit 3, enter 4, exit 6
+            .xxxxx... | 0 | .x  | enter 1, exit 6
+            .xxxxx... | 0 | ..  | enter 1, exit 6
+            .xxxxx... | 0 | ... | enter 2, exit 6
+            ......xx. | 2 | .xx | enter 3, exit 4, enter 6, exit 8
+            .xxxxxxxx | 7 | ..  | enter 1, exit 7
+            .xxxxxxxx | 7 | xx  | enter 1
+            .xxxxxxx. | 7 | xx  | enter 1
+            """)
+    void shouldNeitherRepeatNorMissAnEventAtTheEdgesOfAReplay(String first, int start, String second, String expected)
+            throws Exception {
+        trip("a", 0, first);
+        List<String> before = events();
+        trip("b", start, second);
+        assertThat(String.join(", ", events())).isEqualTo(expected);
+
+        undo("b");
+        assertThat(events()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldAddNoEventThatTheCollectionDoesNotDetect() throws Exception {
+        undetected = List.of("sites/exit");
+        period("a", 0, 60, true);
+        event("a", "enter", "site/1", 10, 10);
+        event(TrackerTopics.VISITS, "a", "exit", "site/1", 10, 50);
+        period("b", 20, 30, true);
+
+        assertThat(events()).containsExactly("enter 10", "enter 30");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldShowTheEventsOfTheVisitsInWhicheverBatchesReplaysArrive(int seed) throws Exception {
+        Random random = new Random(seed);
+        onFix = () -> {
+            if (random.nextInt(3) == 0) {
+                assertThatNoException().isThrownBy(this::events);
+            }
+        };
+        trip("whole", 0, fixes(random, 20) + ".");
+        for (int replay = 0; replay < 4; replay++) {
+            int start = random.nextInt(16);
+            trip("part" + replay, start, fixes(random, 1 + random.nextInt(4)));
+            assertEventsOfVisits();
+        }
+        List<String> inBatches = visits();
+        period("nothing", 0, 20, false);
+        undo("nothing");
+        assertThat(visits()).isEqualTo(inBatches);
+        for (int replay : List.of(1, 3, 0, 2)) {
+            undo("part" + replay);
+            assertEventsOfVisits();
+        }
+    }
+
+    private static String fixes(Random random, int count) {
+        return random.ints(count, 0, 3).mapToObj(each -> each == 0 ? "." : "x").collect(Collectors.joining());
+    }
+
+    private void assertEventsOfVisits() throws Exception {
+        List<String> edges = new ArrayList<>();
+        for (String visit : visits()) {
+            List<String> parts = Splitter.onPattern("[ -]").splitToList(visit);
+            Collections.addAll(edges, "enter " + parts.get(1), "exit " + parts.get(2));
+        }
+        assertThat(events()).containsExactlyInAnyOrderElementsOf(edges);
+    }
+
+    @Test
+    void shouldNotContinueAVisitThatADayBetweenTwoReplaysHasEnded() throws Exception {
+        trip("monday", 0, ".xx");
+        period("wednesday", 1200, 1300, true);
+        event("wednesday", "exit", "site/1", 1, 1200);
+        assertThat(visits()).containsExactly("site/1 1-1200");
+        period("tuesday", 600, 700, true);
+        event("tuesday", "exit", "site/1", 1, 610);
+
+        assertThat(visits()).containsExactly("site/1 1-610");
+        assertThat(events()).containsExactly("enter 1", "exit 610");
+
+        undo("tuesday");
+        assertThat(events()).containsExactly("enter 1", "exit 1200");
+    }
+
     @Test
     void shouldJoinAVisitThroughTheNightAfterItsFirstDayIsCorrected() throws Exception {
         period("monday", 0, 30, true);
@@ -407,6 +530,28 @@ abstract class CorrectionContract {
         period("corrected", 0, 30, true);
         visit("corrected", "depot", 15, 30);
         assertThat(visits()).containsExactly("depot 15-1210");
+    }
+
+    @Test
+    void shouldReadOnlyTheRowsNearTheBatchOfALongReplay() throws Exception {
+        period("a", 0, 1_000, true);
+        visit("a", "city", 0, 1_000);
+        for (int minute = 0; minute < 1_000; minute += 10) {
+            visit("a", "site/1", minute, minute + 5);
+        }
+        period("b", 0, 500, true);
+        visit("b", "city", 0, 500);
+        assertThat(visits()).hasSize(51);
+        var longer =
+                new ReplayPeriod("b", at(0).toEpochMilli(), at(520).toEpochMilli(), 0, 2, true, List.of(), List.of());
+        var rowsRead = new AtomicInteger();
+
+        history.database.write(sql -> ReplayedEvents.apply(
+                new Sql(sql.connection(), sql.dialect(), () -> rowsRead.incrementAndGet() < 0),
+                List.of(new Change.Period(VAN, longer, tick()))));
+
+        assertThat(visits()).hasSize(50);
+        assertThat(rowsRead).hasValueLessThan(80);
     }
 
     @Test

@@ -15,9 +15,17 @@ import java.util.List;
  * @param messages the number of the replay's messages about the entity
  * @param hasFixes false if the replay has no positions, and so replaces no visit and no event of a collection
  * @param untested the alarms that have tested none of the messages, and whose earlier events therefore stay
+ * @param undetected the kinds of events that collections leave out, such as {@code sites/exit}
  */
 public record ReplayPeriod(
-        String replay, long since, long until, long began, long messages, boolean hasFixes, List<String> untested) {
+        String replay,
+        long since,
+        long until,
+        long began,
+        long messages,
+        boolean hasFixes,
+        List<String> untested,
+        List<String> undetected) {
 
     /** The topic name of the record, which no subscriber receives. */
     public static final String TOPIC = "$hereabouts/replays";

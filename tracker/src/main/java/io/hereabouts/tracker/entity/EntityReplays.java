@@ -236,7 +236,8 @@ final class EntityReplays {
                 replay.getFirstArrival(),
                 replay.getMessages(),
                 replay.getHasFixes(),
-                alarms.namesOfAlarms(track -> !hasTested(replay, track)));
+                alarms.namesOfAlarms(track -> !hasTested(replay, track)),
+                alarms.where().rules().undetectedEdges());
     }
 
     List<AppliedReplay> toRecords() {

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.geofence;
 
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.StrayRule;
+import io.hereabouts.model.geofence.Event;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
@@ -13,6 +14,7 @@ import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,15 @@ public record CollectionRules(
 
     public CollectionRules withPending(Set<String> names) {
         return names.equals(pending) ? this : new CollectionRules(document, collections, moving, names);
+    }
+
+    /** Returns the events {@code enter} and {@code exit} that collections do not detect, such as {@code sites/exit}. */
+    public List<String> undetectedEdges() {
+        return document.collections().stream()
+                .flatMap(rule -> Stream.of(Event.ENTER, Event.EXIT)
+                        .filter(event -> !rule.detection().events().contains(event))
+                        .map(event -> rule.name() + "/" + event))
+                .toList();
     }
 
     /** Returns whether the rules define a collection with this name, even if it has not been resolved yet. */

@@ -155,14 +155,20 @@ class RepeatedReplaysTest {
 
     @Test
     void shouldTellTheHistoryThePeriodBeforeItsEvents() throws Exception {
-        tracker.useRules(SITES + "alarms: {hot: {topic: 'cargo/#', raise: 'payload.t > 5'}}");
+        tracker.useRules(SITES.replace("50}", "50, detect: [enter]}")
+                + "alarms: {hot: {topic: 'cargo/#', raise: 'payload.t > 5'}}");
         replay("a", 0, DEPOT, ROAD, ROAD);
 
         List<Publication> records = tracker.eventRecords();
         assertThat(records.getFirst().getTopic()).isEqualTo(ReplayPeriod.TOPIC);
         assertThat(ReplayPeriod.parse(payload(records.getLast()).toString().getBytes(UTF_8)))
-                .extracting(ReplayPeriod::since, ReplayPeriod::until, ReplayPeriod::messages, ReplayPeriod::untested)
-                .containsExactly(EIGHT, EIGHT + 120_000, 3L, List.of("hot"));
+                .extracting(
+                        ReplayPeriod::since,
+                        ReplayPeriod::until,
+                        ReplayPeriod::messages,
+                        ReplayPeriod::untested,
+                        ReplayPeriod::undetected)
+                .containsExactly(EIGHT, EIGHT + 120_000, 3L, List.of("hot"), List.of("sites/exit"));
     }
 
     @Test

@@ -1,0 +1,170 @@
+package io.hereabouts.history;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import io.hereabouts.history.Change.Period;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The periods for which replays have evaluated one entity, from the table {@code replay_periods}. The rows without an
+ * id have no period, and count as older than all others. Immutable.
+ */
+final class ReplayPeriods {
+
+    private static final int PERIODS_PER_QUERY = 500;
+
+    private static final String COLUMNS = "replay, first_time, last_time, has_fixes, untested, undetected";
+
+    /** The stored form of a {@link ReplayPeriod}. Both of its ends are inclusive. */
+    record Evaluated(
+            long replay, Instant first, Instant last, boolean hasFixes, Set<String> untested, Set<String> undetected) {
+
+        private boolean replaces(Instant time, String event, String rule) {
+            boolean isOfAlarm = event.equals("raised") || event.equals("cleared");
+            return !time.isBefore(first) && !time.isAfter(last) && (isOfAlarm ? !untested.contains(rule) : hasFixes);
+        }
+    }
+
+    /** The periods in the order in which their replays began. */
+    private final List<Evaluated> all;
+
+    private final Map<Long, Integer> indexes = new HashMap<>();
+
+    private ReplayPeriods(List<Evaluated> all) {
+        this.all = all;
+        all.forEach(period -> indexes.put(period.replay, indexes.size()));
+    }
+
+    static ReplayPeriods of(Sql sql, String entity) throws SQLException {
+        return new ReplayPeriods(sql.list(
+                new Select(COLUMNS, "replay_periods")
+                        .where("entity = ?", entity)
+                        .then("ORDER BY began, arrived"),
+                row -> read(sql, row)));
+    }
+
+    private static Evaluated read(Sql sql, ResultSet row) throws SQLException {
+        return new Evaluated(
+                row.getLong(1),
+                sql.time(row, 2),
+                sql.time(row, 3),
+                row.getBoolean(4),
+                Set.copyOf(row.getString(5).lines().toList()),
+                Set.copyOf(row.getString(6).lines().toList()));
+    }
+
+    /** Returns the periods of the replays that began after a given one, the oldest first. */
+    List<Evaluated> laterThan(long replay) {
+        return all.subList(indexes.getOrDefault(replay, -1) + 1, all.size());
+    }
+
+    /** Returns the first time of a replay's period; {@link Instant#MIN} if it has none. */
+    Instant startOf(long replay) {
+        Integer index = indexes.get(replay);
+        return index == null ? Instant.MIN : all.get(index).first;
+    }
+
+    /** Returns whether a later replay replaces an event of a replay. */
+    boolean isReplaced(long replay, Instant time, String event, String rule) {
+        return laterThan(replay).stream().anyMatch(each -> each.replaces(time, event, rule));
+    }
+
+    /** Returns whether the positions of a later replay begin at a time. */
+    boolean isReplacedFrom(long replay, Instant time) {
+        return laterThan(replay).stream().anyMatch(each -> each.hasFixes && each.first.equals(time));
+    }
+
+    /** Returns whether the positions of an older replay go on after the period of a replay. */
+    boolean endsBeforeOlder(long replay) {
+        int index = indexes.getOrDefault(replay, 0);
+        return all.subList(0, index).stream().anyMatch(each -> each.hasFixes && each.last.isAfter(all.get(index).last));
+    }
+
+    /** Returns whether a collection has detected a kind of event during a replay, or else during the next one. */
+    boolean detects(long replay, String collection, String event) {
+        return !all.isEmpty()
+                && !all.get(indexes.getOrDefault(replay, 0)).undetected.contains(collection + "/" + event);
+    }
+
+    /** Stores periods. Returns for each entity the times at which they can replace other rows than before. */
+    static Map<String, Range<Instant>> store(Sql sql, Collection<Period> periods) throws SQLException {
+        Map<String, Range<Instant>> changed = new HashMap<>();
+        for (List<Period> some : Lists.partition(List.copyOf(periods), PERIODS_PER_QUERY)) {
+            Map<List<Object>, Evaluated> stored = storedOf(sql, some);
+            for (Period period : some) {
+                changes(stored.get(keyOf(period)), period.details())
+                        .forEach(times -> changed.merge(period.entity(), times, Range::span));
+            }
+        }
+        sql.batch(
+                "INSERT INTO replay_periods VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (entity, replay)"
+                        + " DO UPDATE SET untested = excluded.untested, arrived = excluded.arrived, "
+                        + String.join(
+                                ", ",
+                                ReplayTable.extend("replay_periods", "first_time", "<"),
+                                ReplayTable.extend("replay_periods", "last_time", ">"),
+                                ReplayTable.extend("replay_periods", "messages", ">"),
+                                ReplayTable.extend("replay_periods", "has_fixes", ">")),
+                periods,
+                each -> {
+                    ReplayPeriod period = each.details();
+                    return List.of(
+                            each.entity(),
+                            ReplayTable.keyOf(period.replay()),
+                            period.replay(),
+                            Instant.ofEpochMilli(period.since()),
+                            Instant.ofEpochMilli(period.until()),
+                            Instant.ofEpochMilli(period.began()),
+                            period.messages(),
+                            period.hasFixes(),
+                            String.join("\n", period.untested()),
+                            each.arrived(),
+                            String.join("\n", period.undetected()));
+                });
+        return changed;
+    }
+
+    /** Returns the entity and the replay of a period. */
+    static List<Object> keyOf(Period period) {
+        return List.of(period.entity(), ReplayTable.keyOf(period.details().replay()));
+    }
+
+    private static Map<List<Object>, Evaluated> storedOf(Sql sql, List<Period> periods) throws SQLException {
+        String listed = "(WITH listed (listed_id, listed_replay) AS (%s) SELECT * FROM listed) wanted %s"
+                .formatted(
+                        Sql.rows(periods.size(), 2),
+                        sql.dialect().joinEach("replay_periods", "entity = listed_id AND replay = listed_replay"));
+        List<Object> values =
+                periods.stream().flatMap(each -> keyOf(each).stream()).toList();
+        Map<List<Object>, Evaluated> stored = new HashMap<>();
+        sql.scan(new Select(COLUMNS + ", entity", listed, values), row -> {
+            stored.put(List.of(row.getString(7), row.getLong(1)), read(sql, row));
+            return true;
+        });
+        return stored;
+    }
+
+    private static Stream<Range<Instant>> changes(@Nullable Evaluated before, ReplayPeriod after) {
+        Instant first = Instant.ofEpochMilli(after.since());
+        Instant last = Instant.ofEpochMilli(after.until());
+        if (before == null) {
+            return Stream.of(Range.closed(first, last));
+        }
+        if ((after.hasFixes() && !before.hasFixes) || !before.untested.equals(Set.copyOf(after.untested()))) {
+            return Stream.of(Range.encloseAll(List.of(first, last, before.first, before.last)));
+        }
+        return Stream.concat(
+                first.isBefore(before.first) ? Stream.of(Range.closed(first, before.first)) : Stream.empty(),
+                last.isAfter(before.last) ? Stream.of(Range.closed(before.last, last)) : Stream.empty());
+    }
+}
