@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the replayed {@code enter} and {@code exit} events of an entity agree with its {@link ReplayedVisits}. The
- * tracker does not know the state amid an earlier replay, so its events can be wrong at both ends of a period. Where two
- * visits are joined, their events are hidden. Where a visit is cut, an event with the reason {@code replaced} is added.
- * Not thread-safe.
+ * tracker does not know the state amid an earlier replay, so its events can be wrong at both ends of a period. Where
+ * two visits are joined, their events are hidden. Where a visit is cut, an event with the reason {@code replaced} is
+ * added. Not thread-safe.
  */
 final class VisitEdges {
 

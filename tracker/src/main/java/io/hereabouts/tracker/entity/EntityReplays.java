@@ -29,7 +29,7 @@ final class EntityReplays {
     /** Limits the state if each message has another id. An undo misses the values of older replays. */
     private static final int MAX_REPLAYS = 32;
 
-    /** The number of replays that stay although later ones have replaced all of their state. Each message writes them. */
+    /** The number of recent replays that stay even if all of their state is replaced. Each message writes them. */
     private static final int RESTORABLE_REPLAYS = 8;
 
     /** The limit for the values and trips of the replays that are not active. */
