@@ -50,7 +50,7 @@ public final class KafkaDirectory {
     /** A line of {@code leader-epoch-checkpoint}: a leader epoch, and its first offset. */
     private static final Pattern EPOCH_ENTRY = Pattern.compile("(?m)^(\\d{1,10}) \\d+$");
 
-    /** An empty file, from the restore of a backup until Kafka has started. */
+    /** An empty file, from the restore of a backup until {@link #markAsCaughtUp}. */
     private static final String RESTORED = "restored";
 
     private static final int MAX_LISTED = 10;
@@ -145,13 +145,13 @@ public final class KafkaDirectory {
         }
     }
 
-    /** Tests whether the directory comes from a backup, and Kafka has not started in it since. */
+    /** Tests whether the directory comes from a backup, and may have expired records that are still unread. */
     public static boolean isRestored(Path directory) {
         return Files.exists(directory.resolve(RESTORED));
     }
 
-    /** Call this after Kafka has started. */
-    public static void markAsStarted(Path directory) throws IOException {
+    /** Call this after Kafka has run for so long that its consumers have read the records of the backup. */
+    public static void markAsCaughtUp(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(RESTORED));
     }
 

@@ -92,6 +92,7 @@ public final class Component implements AutoCloseable {
         this.waits = waits;
         this.health = new ProcessHealth(checks);
         try {
+            DataDirectoryLock.requireRestored(settings.data());
             this.endpoint = started.add(OpsEndpoint.open(Settings.opsAddress(settings), health));
             parts.start(this);
             started.add(new OutageLog(dependencies, health));

@@ -1,6 +1,7 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.cli.damage.KafkaDirectory;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.ops.PrivateFiles;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,6 +32,8 @@ import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Kafka broker that runs in this process and is its own controller (KRaft). It listens on a loopback port, and keeps
@@ -37,12 +42,23 @@ import org.apache.kafka.server.common.MetadataVersion;
  */
 public final class EmbeddedKafka implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKafka.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CATCH_UP_AFTER_RESTORE = Duration.ofMinutes(15);
+
+    /**
+     * Kafka's only setting that postpones the first deletion of expired records. It is internal, so a test guards its
+     * effect. It also postpones the checkpoints of offsets, which lengthens the recovery after a crash, and the removal
+     * of deleted topics. It does not affect the syncs of {@code flush.messages}.
+     */
+    private static final String INITIAL_TASK_DELAY = "log.initial.task.delay.ms";
+
     private static final String VOTERS = "controller.quorum.voters";
 
     private final KafkaRaftServer server;
     private final int port;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-restore"));
 
     private EmbeddedKafka(KafkaRaftServer server, int port) {
         this.server = server;
@@ -83,7 +99,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         if (KafkaDirectory.isRestored(log)) {
             // All records of an old backup are past their retention, also those that the recorder, the routers and the
             // tracker have yet to read. By default, Kafka would delete them 30 s after its start.
-            settings.put("log.initial.task.delay.ms", String.valueOf(CATCH_UP_AFTER_RESTORE.toMillis()));
+            settings.put(INITIAL_TASK_DELAY, String.valueOf(CATCH_UP_AFTER_RESTORE.toMillis()));
         }
         customize.accept(settings);
         format(log, settings);
@@ -96,7 +112,9 @@ public final class EmbeddedKafka implements AutoCloseable {
         try {
             server.startup();
             kafka.awaitReady(settings);
-            KafkaDirectory.markAsStarted(log);
+            if (KafkaDirectory.isRestored(log)) {
+                kafka.endRestoreAfter(Long.parseLong(settings.getProperty(INITIAL_TASK_DELAY)), log);
+            }
             return kafka;
         } catch (IOException | InterruptedException | RuntimeException e) {
             kafka.close();
@@ -116,8 +134,21 @@ public final class EmbeddedKafka implements AutoCloseable {
 
     @Override
     public void close() {
+        timer.shutdownNow();
         server.shutdown();
         server.awaitShutdown();
+    }
+
+    /** A run that ends earlier, as with a wrong setting, may leave records unread, so the next run must wait again. */
+    private void endRestoreAfter(long millis, Path log) {
+        Runnable end = () -> {
+            try {
+                KafkaDirectory.markAsCaughtUp(log);
+            } catch (IOException e) {
+                LOG.warn("The next start will treat {} as just restored: {}", log, e.toString());
+            }
+        };
+        var _ = timer.schedule(end, millis, TimeUnit.MILLISECONDS);
     }
 
     private void awaitReady(Properties settings) throws IOException, InterruptedException {

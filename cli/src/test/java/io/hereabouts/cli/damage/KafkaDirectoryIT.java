@@ -10,6 +10,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -77,6 +78,39 @@ class KafkaDirectoryIT {
                 .hasMessageContaining(METADATA + " is older than the partitions");
     }
 
+    /** Fails if a release of Kafka drops the internal setting with which {@link EmbeddedKafka} postpones retention. */
+    @Test
+    void shouldKeepExpiredRecordsAfterARestoreUntilOneRunHasLastedLongEnough() throws Exception {
+        KafkaDirectory.markAsRestored(directory);
+        try (EmbeddedKafka kafka = launch()) {
+            KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
+            try (Admin admin = Admin.create(connection.base("test"));
+                    var producer = new KafkaProducer<byte[], byte[]>(connection.producer("test"))) {
+                admin.createTopics(List.of(new NewTopic("old", 1, (short) 1).configs(Map.of("retention.ms", "1"))))
+                        .all()
+                        .get();
+                write(producer, "old", 1);
+            }
+            await().during(Duration.ofSeconds(1)).until(this::hasFirstRecord);
+        }
+        assertThat(KafkaDirectory.isRestored(directory))
+                .as("whether the next start postpones retention too")
+                .isTrue();
+
+        // Kafka's default of 30 s would exceed this wait, so the setting has an effect.
+        try (EmbeddedKafka _ = EmbeddedKafka.launch(directory, 0, settings -> {
+            settings.put("log.initial.task.delay.ms", "0");
+            settings.put("log.retention.check.interval.ms", "100");
+        })) {
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> !hasFirstRecord() && !KafkaDirectory.isRestored(directory));
+        }
+    }
+
+    private boolean hasFirstRecord() {
+        return Files.exists(directory.resolve("old-0/00000000000000000000.log"));
+    }
+
     private void assertStartsWithAllTopics() throws Exception {
         KafkaDirectory.prepareForStart(directory, TOPICS);
         try (EmbeddedKafka kafka = launch()) {
@@ -127,7 +161,7 @@ class KafkaDirectoryIT {
         return EmbeddedKafka.launch(directory, 0, settings -> {
             settings.put("metadata.log.max.record.bytes.between.snapshots", "300");
             settings.put("log.cleaner.backoff.ms", "100");
-            settings.put("log.initial.task.delay.ms", "0");
+            settings.putIfAbsent("log.initial.task.delay.ms", "0");
             settings.put("log.retention.check.interval.ms", "100");
         });
     }

@@ -3,12 +3,14 @@ package io.hereabouts.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.DataDirectoryLock;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryMove;
 import io.hereabouts.runtime.ops.Directories;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.testkit.process.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -187,6 +189,15 @@ final class BackupCommandsTest {
                         Settings.load(
                                 Optional.empty(), Map.of("data", restored().toString()), Map.of()),
                         new SimpleMeterRegistry()))
+                .hasMessageContaining("run 'hereabouts restore' again");
+        Map<String, String> separate = Map.of(
+                "data", restored().toString(),
+                "kafka.bootstrap-servers", "127.0.0.1:" + Ports.free(),
+                "kafka.start-timeout", "1s",
+                "console.port", "0",
+                "http.port", "0");
+        assertThatThrownBy(() -> Component.start(
+                        Component.Kind.CONSOLE, Settings.load(Optional.empty(), separate, Map.of()), waitsFor -> {}))
                 .hasMessageContaining("run 'hereabouts restore' again");
 
         assertThat(restore().code()).isZero();
