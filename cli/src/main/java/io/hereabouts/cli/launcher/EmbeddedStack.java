@@ -279,7 +279,7 @@ public final class EmbeddedStack implements AutoCloseable {
             return settings.kafka().bootstrapServers().get();
         }
         Path directory = EmbeddedKafka.directoryIn(settings.data());
-        checkForDeletedStores(settings.data());
+        checkForDeletedStores(settings);
         KafkaDirectory.prepareForStart(directory, Settings.topics(settings));
         DirectoryStamp.write(settings.data());
         started.add(() -> KafkaDirectory.recordChecksums(directory));
@@ -289,7 +289,8 @@ public final class EmbeddedStack implements AutoCloseable {
     }
 
     /** Refuses a used data directory that has lost all of Kafka's files. A lost history causes only a warning. */
-    private static void checkForDeletedStores(Path data) throws IOException {
+    private static void checkForDeletedStores(StackSettings settings) throws IOException {
+        Path data = settings.data();
         Path kafka = EmbeddedKafka.directoryIn(data).toAbsolutePath();
         Path tracker = data.resolve("tracker").toAbsolutePath();
         if (KafkaDirectory.isUnused(kafka) && Files.exists(tracker)) {
@@ -298,7 +299,9 @@ public final class EmbeddedStack implements AutoCloseable {
                     + " too, to start with an empty Kafka");
         }
         Path history = data.resolve("history/history.db").toAbsolutePath();
-        if (!Files.exists(history) && Files.exists(history.getParent())) {
+        if (settings.world().kind() != StackSettings.Kind.POSTGIS
+                && !Files.exists(history)
+                && Files.exists(history.getParent())) {
             LOG.warn(
                     "{} is missing, so the history begins with the messages that Kafka still has. To get the older"
                             + " history back, see 'Backup' in the operations guide",

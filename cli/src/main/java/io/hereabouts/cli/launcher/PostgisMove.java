@@ -2,10 +2,12 @@ package io.hereabouts.cli.launcher;
 
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
+import io.hereabouts.history.HistoryFile;
 import io.hereabouts.history.HistoryMove;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.WorldUnavailableException;
 import io.hereabouts.world.feed.EntitiesScan;
+import io.hereabouts.world.postgis.MoveLock;
 import io.hereabouts.world.postgis.PostgisWorld;
 import io.hereabouts.world.writing.WorldMove;
 import java.io.IOException;
@@ -14,18 +16,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves a system to PostGIS, in the process that has its SQLite file, and before any component reads the world model.
  *
  * <p>The {@link WorldIdentity} in Kafka first notes the target, and changes to it only after everything is copied. Until
  * then the sources are untouched, and no other process may use the target, so each attempt can begin by emptying it.
+ * The SQLite file is deleted afterwards, because erasing would not reach its rows.
  */
 final class PostgisMove {
-
-    private static final Logger LOG = LoggerFactory.getLogger(PostgisMove.class);
 
     private final Wiring wiring;
     private final boolean ownsKafka;
@@ -43,13 +42,17 @@ final class PostgisMove {
     /**
      * Moves the world model and the history, unless the system already uses PostGIS or has neither.
      *
-     * @throws IllegalStateException if the move would lose or mix data, or has failed
+     * @throws IllegalStateException if the move would lose or mix data, or has failed, or if an unused history remains
      */
     void runTo(PostgisWorld world) throws WorldUnavailableException {
-        Optional<WorldIdentity> stored = WorldIdentity.stored(wiring);
         try (HistoryDatabase target = wiring.history()) {
-            if (stored.isPresent() ? stored.get().equals(WorldIdentity.MEMORY) : hasUnregisteredData(world, target)) {
-                switchTo(world, target);
+            if (isDue(world, target)) {
+                try (MoveLock _ = MoveLock.acquire(wiring.postgis())) {
+                    // Another process may have finished the move just before.
+                    if (isDue(world, target)) {
+                        switchTo(world, target);
+                    }
+                }
             }
         } catch (HistoryException | IOException e) {
             throw new IllegalStateException(
@@ -58,10 +61,16 @@ final class PostgisMove {
                     e);
         }
         if (hasHistory()) {
-            LOG.warn(
-                    "The history in {} is not used, because this system records in PostGIS. Erasing does not reach it",
-                    history);
+            throw new IllegalStateException("this system records in PostGIS, so it does not use the history in "
+                    + history + ", and erasing would not reach it; delete that directory, or move it out of the data"
+                    + " directory if you still need it");
         }
+    }
+
+    private boolean isDue(PostgisWorld world, HistoryDatabase target)
+            throws WorldUnavailableException, HistoryException {
+        Optional<WorldIdentity> stored = WorldIdentity.stored(wiring);
+        return stored.isPresent() ? stored.get().equals(WorldIdentity.MEMORY) : hasUnregisteredData(world, target);
     }
 
     /** The first releases stored no identity. */
@@ -94,6 +103,12 @@ final class PostgisMove {
         if (!ownsKafka && !settings.world().switching()) {
             throw WorldIdentity.needsMove();
         }
+        // An embedded Kafka shows that the data directory is the right one.
+        if (!ownsKafka && !hasHistory() && !settings.world().moveWithoutHistory()) {
+            throw new IllegalStateException("there is no history in " + history + " to move to PostGIS; set 'data' to"
+                    + " the directory that the console has used so far. If this system has no history to keep, set"
+                    + " world.move-without-history=true");
+        }
         identity.storeAsTargetOfMove(wiring);
         progress.accept("moving the world model to PostGIS");
         long entities = WorldMove.copy(wiring.kafka(), wiring.topics(), world);
@@ -109,11 +124,13 @@ final class PostgisMove {
         } else {
             progress.accept("there is no history to move in " + history);
         }
-        identity.store(wiring);
-        progress.accept("moved " + entities + " entities and " + rows + " rows of history to " + wiring.postgis());
-        if (hasHistory()) {
-            progress.accept("delete the old history in " + setHistoryAside() + " once you have a backup of PostGIS");
+        if (!identity.isTargetOfMove(wiring)) {
+            throw new IllegalStateException("the move to " + wiring.postgis() + " has stopped, because another process"
+                    + " has begun a move to another database; give all processes the same world.postgis.url");
         }
+        identity.store(wiring);
+        HistoryFile.delete(history.resolve("history.db"));
+        progress.accept("moved " + entities + " entities and " + rows + " rows of history to " + wiring.postgis());
     }
 
     /** Returns whether the target has only what an earlier attempt has copied, so that it may be emptied. */
@@ -141,13 +158,5 @@ final class PostgisMove {
 
     private boolean hasHistory() {
         return Files.exists(history.resolve("history.db"));
-    }
-
-    private Path setHistoryAside() throws IOException {
-        Path aside = history.resolveSibling("history.moved");
-        for (int i = 2; Files.exists(aside); i++) {
-            aside = history.resolveSibling("history.moved-" + i);
-        }
-        return Files.move(history, aside);
     }
 }

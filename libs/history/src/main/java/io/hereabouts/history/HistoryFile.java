@@ -1,13 +1,15 @@
 package io.hereabouts.history;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import org.sqlite.SQLiteConfig;
 
-/** Copies the SQLite file of a history, also while another process records in it. Stateless. */
+/** Copies and deletes the SQLite file of a history. Stateless. */
 public final class HistoryFile {
 
     private HistoryFile() {}
@@ -27,6 +29,13 @@ public final class HistoryFile {
             vacuum.execute();
         } catch (SQLException e) {
             throw new IOException("cannot copy " + source + " to " + target + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Deletes the file and its write-ahead log, if they exist. No process may use them. */
+    public static void delete(Path file) throws IOException {
+        for (String suffix : List.of("-wal", "-shm", "")) {
+            Files.deleteIfExists(file.resolveSibling(file.getFileName() + suffix));
         }
     }
 }

@@ -101,8 +101,7 @@ final class PostgisMoveIT {
             assertThat(database.sql("SELECT string_agg(id, ' ' ORDER BY id) FROM hereabouts.entity"))
                     .isEqualTo("depot/1 depot/2");
         }
-        assertThat(directory.resolve("data/history")).doesNotExist();
-        assertThat(directory.resolve("data/history.moved/history.db")).exists();
+        assertThat(directory.resolve("data/history")).isEmptyDirectory();
     }
 
     /** Selects a new database in the settings, and returns it with a part of the history. */

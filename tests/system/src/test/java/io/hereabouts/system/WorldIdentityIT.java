@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.Component;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryMove;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +82,11 @@ class WorldIdentityIT {
                 .hasMessageContaining("already has entities or a history");
         assertThat(used.sql("SELECT id FROM hereabouts.entity")).isEqualTo("a");
 
-        start(Component.Kind.CONSOLE, switching(postgis));
+        assertThatThrownBy(() -> start(Component.Kind.CONSOLE, switching(postgis)))
+                .hasMessageContainingAll("no history in " + history(), "world.move-without-history=true");
+        assertThat(run("world list").out()).isEqualTo(categories);
+
+        start(Component.Kind.CONSOLE, with(switching(postgis), "world.move-without-history=true"));
 
         assertThat(run("world list", postgis).out().lines().filter(line -> !line.contains("version")))
                 .isEqualTo(categories
@@ -89,13 +96,65 @@ class WorldIdentityIT {
         assertRefused(run("world list"), "uses the world model in PostGIS");
     }
 
+    @Test
+    void shouldLetOneOfTwoConsolesMoveAndLeaveNoHistoryThatErasingWouldMiss() throws Exception {
+        assertThat(run("world generate").code()).isZero();
+        createHistory();
+        String[] postgis = switching(newDatabase());
+        String[] superseded = switching(newDatabase());
+        Runnable interrupt = () -> {
+            throw new IllegalStateException("interrupted");
+        };
+
+        assertThatThrownBy(() -> move(
+                        superseded,
+                        () -> assertThatThrownBy(() -> move(postgis, interrupt)).hasMessageContaining("interrupted")))
+                .hasMessageContaining("another process has begun a move to another database");
+        assertThat(history().resolve("history.db")).exists();
+        move(
+                postgis,
+                () -> assertThatThrownBy(() -> move(postgis, interrupt))
+                        .hasMessageContaining("another process is moving"));
+
+        try (Stream<Path> files = Files.walk(cluster.directory)) {
+            assertThat(files).noneMatch(file -> file.toString().contains("history.db"));
+        }
+        createHistory();
+        assertThatThrownBy(() -> start(Component.Kind.CONSOLE, postgis))
+                .hasMessageContainingAll(history().toString(), "erasing would not reach");
+        assertThat(history().resolve("history.db")).exists();
+    }
+
+    private Path history() {
+        return cluster.directory.resolve("data/history");
+    }
+
+    private void createHistory() throws Exception {
+        try (HistoryDatabase history = HistoryDatabase.embedded(history())) {
+            assertThat(HistoryMove.isUsed(history)).isFalse();
+        }
+    }
+
+    /** Starts and stops a console, and runs an action when that console has begun to move the system. */
+    private void move(String[] settings, Runnable meanwhile) throws Exception {
+        Component.start(Component.Kind.CONSOLE, cluster.settings(settings), line -> {
+                    if (line.equals("moving the world model to PostGIS")) {
+                        meanwhile.run();
+                    }
+                })
+                .close();
+    }
+
     private void start(Component.Kind kind, String... settings) throws Exception {
         Component.start(kind, cluster.settings(settings), waitsFor -> {}).close();
     }
 
     private static String[] switching(String[] settings) {
-        return Stream.concat(Stream.of(settings), Stream.of("world.switch=true"))
-                .toArray(String[]::new);
+        return with(settings, "world.switch=true");
+    }
+
+    private static String[] with(String[] settings, String more) {
+        return Stream.concat(Stream.of(settings), Stream.of(more)).toArray(String[]::new);
     }
 
     private static void assertRefused(CommandResult result, String reason) {

@@ -532,6 +532,10 @@ public interface StackSettings {
         @WithDefault("false")
         boolean switching();
 
+        /** Whether a system with its own Kafka may move to PostGIS although the data directory has no history. */
+        @WithDefault("false")
+        boolean moveWithoutHistory();
+
         Postgis postgis();
     }
 
