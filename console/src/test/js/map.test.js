@@ -41,6 +41,13 @@ describe('prominence.js', () => {
         );
     });
 
+    it('should give a few categories different colors, which hiding one does not change', () => {
+        const counts = { district: 10, site: 4, stop: 2657, shop: 20, office: 9 };
+        const coloursOf = (prominence) => ['site', 'stop', 'shop', 'office'].map((name) => prominence.colourOf(name));
+        assert.equal(new Set(coloursOf(prominenceOf(counts))).size, 4);
+        assert.deepEqual(coloursOf(prominenceOf(counts, (name) => name !== 'stop')), coloursOf(prominenceOf(counts)));
+    });
+
     it("should tell the user's shops from the details of OpenStreetMap", () => {
         const prominence = prominenceOf({ ...OSM, shop: 20 });
         assert.deepEqual(

@@ -1,6 +1,6 @@
 // The map style of the world model. Its colors are pale, because it is the background for vehicles and sensors.
 
-import { colourIndex, kindOf, POINT, siteKind } from './kinds.js';
+import { colourIndex, kindOf, POINT, SITE_COLOURS, siteKind } from './kinds.js';
 import { Prominence } from './prominence.js';
 import { cached, colour, dimension, faded, scheme } from './styles.js';
 import { required } from '../common/values.js';
@@ -36,10 +36,16 @@ const MIN_NAMED_SIZE = { site: 10, district: 55, green: 50, wood: 50, water: 50,
 
 export const prominence = new Prominence();
 
+const SITES = Array.from({ length: SITE_COLOURS }, (_, index) => siteKind(index));
+
 /** @param {string} category */
-export const cachedKind = (category) => cached(`kind ${category}`, () => kindOf(category));
+const asSite = (category) => SITES[prominence.colourOf(category)];
+
 /** @param {string} category */
-const asSite = (category) => cached(`site ${category}`, () => siteKind(category));
+export function cachedKind(category) {
+    const kind = cached(`kind ${category}`, () => kindOf(category));
+    return kind.name === 'site' ? asSite(category) : kind;
+}
 
 /** @param {string} name */
 const paint = (name) => colour(`map-${name}`);

@@ -1,6 +1,6 @@
 // Decides which kind of map feature, such as a road or water, a category of the world model is drawn as.
 
-const SITE_COLOURS = 4;
+export const SITE_COLOURS = 4;
 const NEVER = Infinity;
 
 /**
@@ -80,11 +80,11 @@ export const colourIndex = (text) =>
  * Returns the style of a category that is not in KINDS. Such categories are the user's own, such as depots, so they
  * stand out.
  *
- * @param {string} category
+ * @param {number} index of the color
  * @returns {Kind}
  */
-export function siteKind(category) {
-    const colour = `site-${colourIndex(category.split('/').slice(0, 2).join(''))}`;
+export function siteKind(index) {
+    const colour = `site-${index}`;
     return { name: 'site', colour, text: colour, from: 0, width: 3, named: 16 };
 }
 
@@ -99,5 +99,5 @@ const findKind = (levels) =>
 export function kindOf(category) {
     const levels = category.split('/').map((level) => (DISTRICT.test(level) ? 'district' : level));
     const name = findKind([levels[0]]) && findKind(levels);
-    return name ? { name, from: 0, named: NEVER, width: 1, text: 'text', ...KINDS[name] } : siteKind(category);
+    return name ? { name, from: 0, named: NEVER, width: 1, text: 'text', ...KINDS[name] } : siteKind(0);
 }

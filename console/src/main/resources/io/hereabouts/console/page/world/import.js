@@ -239,7 +239,7 @@ function renderDecision() {
 
 function render() {
     panel.hidden = !current || state.view !== 'world';
-    showOnMap(panel.hidden || current?.outcome ? [] : (current?.shapes ?? []));
+    showOnMap(panel.hidden ? [] : (current?.shapes ?? []));
     if (!current) return;
     const { upload, preview, outcome } = current;
     fill(
