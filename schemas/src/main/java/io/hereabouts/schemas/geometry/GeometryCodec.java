@@ -194,7 +194,8 @@ public final class GeometryCodec {
     private static LinearRing ring(JsonNode list) {
         Coordinate[] positions = positions(list);
         if (positions.length < 4) {
-            throw new IllegalArgumentException("ring has " + positions.length + " positions, expected at least four");
+            throw new IllegalArgumentException("ring has " + positions.length
+                    + " positions, expected at least four, of which the last repeats the first");
         }
         Coordinate first = positions[0];
         if (!first.equals2D(positions[positions.length - 1])) {
