@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Rectangle;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WrapsDriver;
 import org.openqa.selenium.interactions.Actions;
@@ -128,7 +129,7 @@ class ConsoleEditingIT {
         browser.type("#entity [name=name]", "invalid", Keys.TAB, "yard");
         typeGeometry("POLYGON ((0 0, 0.01 0, 0.01 0.01))");
         browser.find("#entity [name=name]").sendKeys(Keys.ENTER);
-        browser.sees("#entity-error", "expected at least four");
+        browser.sees("#entity-error", "expected at least four", "repeats the first");
         assertThat(browser.text("#entity-error")).doesNotContain("red ring");
         assertThat(browser.evaluate("location.hash")).doesNotContain("NaN");
 
@@ -365,6 +366,9 @@ class ConsoleEditingIT {
         browser.sees("#retained", "of no entity", "of door 1", "of door 2");
         assertThat(browser.text("#retained")).doesNotContain("Clear all");
         assertThat(browser.find("#retained td code").getSize().width).isGreaterThan(120);
+        Rectangle payload = browser.find("#retained td:nth-child(3)").getRect();
+        assertThat(payload.x + payload.width)
+                .isLessThan(browser.find("#retained td:last-child").getRect().x);
 
         browser.press("#retained tbody tr", "Clear");
         browser.confirm();

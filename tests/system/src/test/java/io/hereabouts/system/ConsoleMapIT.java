@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Rectangle;
 
 /** Tests that the map, the lists and the cards show what is true, also on a bad network and on a small screen. */
 @TestMethodOrder(OrderAnnotation.class)
@@ -323,6 +324,11 @@ class ConsoleMapIT {
         browser.sees("#inspector .reading", "57");
         browser.eventually(() -> assertThat(browser.evaluate("location.hash")).doesNotContain("map=14_0_0"));
         browser.seesMarkers("van/1");
+        if (view.equals("now") && width >= 900) {
+            Rectangle card = browser.find("#inspector").getRect();
+            assertThat(List.of("#markers", "#streets"))
+                    .allMatch(control -> browser.find(control).getRect().x >= card.x + card.width);
+        }
 
         // Enough of the card is in the window to read it.
         browser.evaluate("document.querySelector('#workspace').scrollTop = 0");

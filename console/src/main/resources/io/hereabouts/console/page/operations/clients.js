@@ -61,13 +61,13 @@ export class ClientList {
                 {
                     Client: ({ id }) => h('button.link', { onclick: () => this.#open(id) }, id),
                     State: connection,
-                    Edge: (client) => client.edge,
                     User: (client) => client.user,
-                    Address: (client) => client.address,
-                    Protocol: (client) => client.protocol,
                     Subscriptions: 'subscriptions',
                     'In flight': 'inFlight',
                     Queued: 'queued',
+                    Address: (client) => client.address,
+                    Protocol: (client) => client.protocol,
+                    Edge: (client) => client.edge,
                 },
             ),
         );

@@ -83,9 +83,9 @@ export function retainedList(notice) {
                 table(messages, `No retained message matches ${filter}.`, {
                     Topic: (message) => h('code', message.topic),
                     Entity: (message) => message.entity,
-                    Publisher: (message) => message.publisher,
-                    Time: (message) => clock(message.at),
                     Payload: (message) => message.preview,
+                    Time: (message) => clock(message.at),
+                    Publisher: (message) => message.publisher,
                     Bytes: 'bytes',
                     '': clearButton,
                 }),
