@@ -126,7 +126,8 @@
                   <async>true</async>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>-Xmx2g -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=${test.compiler.level} ${test.jvm.tuning} -classpath %classpath
+                  <!-- This JVM runs during the whole build, so it keeps the optimizing compiler. -->
+                  <commandlineArgs>-Xmx2g -XX:+ExitOnOutOfMemoryError ${test.jvm.tuning} -classpath %classpath
                     io.hereabouts.testkit.services.SharedServices "${hereabouts.test.services}"</commandlineArgs>
                 </configuration>
               </execution>

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -31,6 +32,7 @@ import picocli.CommandLine;
  * Runs the first example in the help of every command, as a script would: through the launcher, and without a terminal.
  * Only the host names in an example are replaced. The ports come from the environment.
  */
+@Tag("slow")
 class HelpExamplesIT {
 
     private static final Path EXAMPLES = Path.of("../../docs/examples");

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -97,6 +98,7 @@ class HostIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldDeleteWhatAKilledDemoHasLeft() throws Exception {
         try (ShellCommand killed = start("demo --port 0 --console-port 0")) {
             await().atMost(Duration.ofMinutes(2)).until(() -> {

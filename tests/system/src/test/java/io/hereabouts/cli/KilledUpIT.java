@@ -24,11 +24,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills {@code up} at random moments: alternately while it serves clients, and while it starts. */
+@Tag("chaos")
 class KilledUpIT {
 
     private static final int KILLS = Integer.getInteger("hereabouts.up.kills", 2);

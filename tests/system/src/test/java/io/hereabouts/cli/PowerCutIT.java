@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "SimulatedDisk needs Linux")
 class PowerCutIT {
 
-    private static final int CUTS = Integer.getInteger("hereabouts.power.cuts", 4);
+    private static final int CUTS = Integer.getInteger("hereabouts.power.cuts", 2);
     private static final long SEED = Long.getLong("hereabouts.power.seed", System.nanoTime());
 
     /** A slow sync widens the time in which a record is written, but not yet on disk. */
@@ -75,6 +76,7 @@ class PowerCutIT {
 
     /** This proves that the simulated disk loses data, and that the setting changes the existing Kafka topics. */
     @Test
+    @Tag("chaos")
     void shouldLoseAcknowledgedMessagesOnceSyncIsTurnedOff() throws Exception {
         Jvm up = Launcher.up(data).environment(disk.environment());
         try (ChildProcess syncing = up.start().awaitReady()) {

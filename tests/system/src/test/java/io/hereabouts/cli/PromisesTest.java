@@ -151,7 +151,7 @@ class PromisesTest {
         return sources;
     }
 
-    /** Returns the page without its last section, which also names tests outside CI. */
+    /** Returns the page without its last two sections, which also name tests outside CI. */
     private static String promises() throws IOException {
         String page = read("tests/README.md");
         return page.substring(0, page.indexOf("\n## What the tests replace\n"));

@@ -5,10 +5,12 @@ import io.hereabouts.testkit.process.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the recipes that need no other product, on free ports. */
+@Tag("slow")
 class RecipesIT {
 
     private static final String PAGE = "docs/recipes/routes-and-ceilings.md";

@@ -61,6 +61,7 @@ class TutorialsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRunTheDemoWhereOtherCommandsFindItAndPlayItFromItsBeginning() throws Exception {
         try (ShellCommand demo = new ShellCommand("./hereabouts demo", checkout, environment);
                 Browser browser = Browser.ofReader()) {
@@ -95,6 +96,7 @@ class TutorialsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldColorTheDistrictsAndRaiseTheAlarmInFiveCommands() throws Exception {
         String page = Files.readString(checkout.resolve(BIKES));
         Matcher link = CONSOLE_LINK.matcher(page);

@@ -141,6 +141,7 @@ class UrlImportIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"csv", "geojson", "geojsonl", "gpkg", "fgb", "kml", "shp.zip"})
+    @Tag("slow")
     void shouldRecognizeAGzippedFormatWithoutAnExtension(String extension) throws Exception {
         Path source = Files.writeString(directory.resolve("source.json"), MILL);
         Path file = directory.resolve("mill." + extension);
@@ -209,6 +210,7 @@ class UrlImportIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"geojson", "array", "csv"})
+    @Tag("slow")
     void shouldImportAllPagesAsOneFile(String format) {
         String url = serve("pumps", exchange -> {
             String query = exchange.getRequestURI().getQuery();

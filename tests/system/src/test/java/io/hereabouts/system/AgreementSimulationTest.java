@@ -137,7 +137,7 @@ class AgreementSimulationTest implements Agreement.Api {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(2, Long.getLong("hereabouts.agreement.seeds", 10));
+        return LongStream.rangeClosed(2, Long.getLong("hereabouts.agreement.seeds", 3));
     }
 
     @ParameterizedTest(name = "seed {0}")

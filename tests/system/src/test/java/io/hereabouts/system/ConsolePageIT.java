@@ -217,6 +217,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the world model")
+    @Tag("slow")
     void shouldImportAShapefileAndKmlAndStillOfferStreets(@TempDir Path directory) throws Exception {
         Path source = Files.writeString(
                 directory.resolve("source.csv"), "WKT,name\n\"POINT (0.02 0.02)\",Town Hall " + MARKUP + "\n");
@@ -267,6 +268,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the rules and the world model")
+    @Tag("slow")
     void shouldListEntitiesByTheirNamesAndShowTimesAsTimes() throws Exception {
         String van = "Van " + MARKUP;
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['yard']}]}}");
@@ -589,6 +591,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the rules and the world model")
+    @Tag("slow")
     void shouldColorImportedDistrictsByTheFreeSpacesOfTheirGarages(@TempDir Path directory) throws Exception {
         openAs("admin", "World");
         importFile(directory.resolve("districts.csv"), 2, """
@@ -1069,6 +1072,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the rules")
+    @Tag("slow")
     void shouldOfferToRecordAReplayedDayAndThenShowItsTrackAndVisits(@TempDir Path directory) throws Exception {
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
         await().atMost(TIMEOUT)
@@ -1136,6 +1140,7 @@ class ConsolePageIT {
 
     @Test
     @OwnStack("changes the rules")
+    @Tag("slow")
     void shouldShowAReplayedDayAtTheTimeOfTheSlider(@TempDir Path directory) throws Exception {
         api.expect(200, "PUT", "rules/collections/zones", "{'geofences': {'stages': [{'categories': ['zone']}]}}");
         await().atMost(TIMEOUT)

@@ -179,6 +179,7 @@ class EntityGeofenceIT {
 
     @Test
     @OwnStack("adds an edge")
+    @Tag("slow")
     void shouldChargeTheAreaToTheRateLimit() throws Exception {
         put("county", GeometryCodec.readWkt(PARIS).buffer(1, 1_000));
         Path file = Files.writeString(stack.directory.resolve("security.yaml"), """

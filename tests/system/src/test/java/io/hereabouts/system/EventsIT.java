@@ -302,6 +302,7 @@ class EventsIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @OwnStack("stops an edge")
+    @Tag("slow")
     void shouldQueueAnExitForEachEntityOfAPrefixWhileTheSessionIsOffline(boolean isEdgeDown) throws Exception {
         Edge edge = stack.startEdge("third");
         MqttTestClient office =

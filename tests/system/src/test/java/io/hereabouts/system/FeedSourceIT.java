@@ -388,6 +388,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldWarnOnceOfAnIncompleteAnswerAndOfAStationThatTheWorldModelLacks() throws Exception {
         cluster.startStack(List.of(place("station/1", "POINT (8 49)"), place("station/2", "POINT (8 50)")));
         server.serve(stations(3, 1, 2, 3));
@@ -520,6 +521,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayOnceThatTheMappingTurnsAreasIntoPoints() throws Exception {
         String feed = """
                 {"type": "FeatureCollection", "features": [{"type": "Feature", "id": 1, "properties": {"level": %d},
@@ -534,6 +536,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldCountTheItemsThatHaveExpired() throws Exception {
         Path mapping = Files.writeString(
                 directory.resolve("works.yaml"),
@@ -571,6 +574,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAFrozenServerWhoseVehiclesHaveTimesOfTheirOwn() throws Exception {
         GtfsRealtime.FeedMessage.Builder frozen = GtfsRealtime.FeedMessage.parseFrom(vehiclePositions("a")).toBuilder();
         frozen.getHeaderBuilder().setTimestamp(Instant.now().getEpochSecond() - 7_200);
@@ -606,6 +610,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldPublishNothingIfNoReadyRuleFits() throws Exception {
         server.fail(Fault.NO_LIST);
 
@@ -617,6 +622,7 @@ class FeedSourceIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotRetainMoreOnAnEdgeThanItsLimitAllows() throws Exception {
         cluster.startStack(List.of(), "edge.retained-bytes=100000");
         server.serve(scooters("a", 1_000));

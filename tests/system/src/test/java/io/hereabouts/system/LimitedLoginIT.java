@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -372,6 +373,7 @@ class LimitedLoginIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldShowOnlyOwnEntitiesOnThePageWithoutTheWorldModel() throws Exception {
         cluster.secure(SECURITY.replace("[read-world, read-state, read-history]", "[read-state, read-history]"));
         await().untilAsserted(() -> alice.expect(403, "GET", "world", ""));

@@ -28,6 +28,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +153,7 @@ class LogTruncationIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldStopAnEdgeWhoseSessionsAreLostAndThenAcceptAReleasedPacketId() throws Exception {
         EmbeddedStack stack = startStack();
         LogFiles flushed;
@@ -182,6 +184,7 @@ class LogTruncationIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldAcceptANewMessageWhosePacketIdABackupStillHolds() throws Exception {
         try (EmbeddedStack stack = startStack();
                 RawMqtt device = RawMqtt.withSession(stack.mqttPort(), "device")) {

@@ -391,6 +391,7 @@ class NamedSubscriptionIT {
 
     @Test
     @OwnStack("adds an edge")
+    @Tag("slow")
     void shouldGiveEachClientItsOwnNeighborhoodAlsoAfterAChangeAndAMove() throws Exception {
         define("mine", besideZone("{clientid}"));
         String center = numberOf(TwoEdges.CITY.centralZone());

@@ -120,6 +120,7 @@ class NearbyBusesIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithArithmeticForTwoMinutesOfTheRushHour() throws Exception {
         follow("bus/5006");
 

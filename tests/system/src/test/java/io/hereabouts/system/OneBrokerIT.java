@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +159,7 @@ class OneBrokerIT {
     /** Two clients with the same id both reconnect at once, and so take the session from each other again and again. */
     @Test
     @OwnStack("a competing client may still be reconnecting when the test ends")
+    @Tag("slow")
     void shouldServeOtherClientsWhileTwoCompeteForOneId() {
         MqttTestClient other = edges.client(edges.east.port(), "peaceful");
         other.subscribe(topic, AT_LEAST_ONCE);

@@ -223,6 +223,7 @@ class StandingMessagesIT {
 
     @Test
     @OwnStack("kills an edge")
+    @Tag("chaos")
     void shouldSendAMessageAfterACrashThatHasLostTheClientsLastMove() throws Exception {
         ChildProcess victim = stack.startEdgeProcess("victim");
         MqttTestClient before =

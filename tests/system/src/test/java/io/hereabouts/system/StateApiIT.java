@@ -58,6 +58,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
@@ -207,6 +208,7 @@ class StateApiIT {
 
     @Test
     @OwnStack("leaves unread publications, which every later answer would report")
+    @Tag("slow")
     void shouldPublishRequestsToForgetAndSayThatNoTrackerReadsThem() throws Exception {
         admin.expect(204, "DELETE", "state/bus%2F9", "");
         assertThat(command("--forget", "--prefix", "van/", "--limit", "9")).isEqualTo("forgot 2 entities\n");

@@ -309,6 +309,7 @@ class TrackerFailoverIT {
     }
 
     @Test
+    @Tag("chaos")
     void shouldGiveADeviceTimeToReconnectAfterAnOutageOfAllEdges() throws Exception {
         startStack(VANS, List.of(DEPOT));
         stack.startTracker(cluster.meters);
