@@ -38,7 +38,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -510,7 +509,6 @@ class AdministrationIT {
 
     @Test
     @OwnStack("uses up the failed logins of its address")
-    @Tag("slow")
     void shouldServeWhoIsLoggedInWhileOthersAtTheAddressFailToLogIn() throws Exception {
         String cookie = as("root")
                 .send("POST", "session", "{'user':'root','password':'secret'}")
