@@ -14,8 +14,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Moves a system to PostGIS, in the process that has its SQLite file, and before any component reads the world model.
@@ -54,16 +59,18 @@ final class PostgisMove {
                     }
                 }
             }
-        } catch (HistoryException | IOException e) {
+        } catch (HistoryException e) {
             throw new IllegalStateException(
                     "the move to PostGIS has stopped, and has lost nothing: " + e.getMessage()
                             + "; start again to repeat it",
                     e);
         }
         if (hasHistory()) {
-            throw new IllegalStateException("this system records in PostGIS, so it does not use the history in "
-                    + history + ", and erasing would not reach it; delete that directory, or move it out of the data"
-                    + " directory if you still need it");
+            throw new IllegalStateException(
+                    "this system records in PostGIS, so it does not use the history in "
+                            + history
+                            + ", and erasing would not reach it. PostGIS may lack its rows, because earlier releases"
+                            + " did not move them, so move that directory out of the data directory, and keep it if you need them");
         }
     }
 
@@ -85,7 +92,7 @@ final class PostgisMove {
     }
 
     private void switchTo(PostgisWorld world, HistoryDatabase target)
-            throws WorldUnavailableException, HistoryException, IOException {
+            throws WorldUnavailableException, HistoryException {
         StackSettings settings = wiring.settings();
         WorldIdentity identity = WorldIdentity.of(world);
         if (!hasUnfinishedCopy(identity, target) && (!world.isEmpty() || HistoryMove.isUsed(target))) {
@@ -109,6 +116,10 @@ final class PostgisMove {
                     + " the directory that the console has used so far. If this system has no history to keep, set"
                     + " world.move-without-history=true");
         }
+        if (!ownsKafka && hasHistory() && isHistoryOfAnotherKafka()) {
+            throw new IllegalStateException("the history in " + history + " was recorded from another Kafka; set 'data'"
+                    + " to the directory that this system's console has used so far");
+        }
         identity.storeAsTargetOfMove(wiring);
         progress.accept("moving the world model to PostGIS");
         long entities = WorldMove.copy(wiring.kafka(), wiring.topics(), world);
@@ -129,7 +140,13 @@ final class PostgisMove {
                     + " has begun a move to another database; give all processes the same world.postgis.url");
         }
         identity.store(wiring);
-        HistoryFile.delete(history.resolve("history.db"));
+        try {
+            HistoryFile.delete(history.resolve("history.db"));
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    "the move to PostGIS is complete, but " + history + " remains: " + e + "; delete that directory",
+                    e);
+        }
         progress.accept("moved " + entities + " entities and " + rows + " rows of history to " + wiring.postgis());
     }
 
@@ -154,6 +171,21 @@ final class PostgisMove {
         // The note is outdated, as in a backup that was made before the move was complete.
         WorldIdentity.MEMORY.store(wiring);
         return false;
+    }
+
+    private boolean isHistoryOfAnotherKafka() throws HistoryException {
+        try (HistoryDatabase source = HistoryDatabase.embedded(history);
+                Admin admin = Admin.create(wiring.kafka().base("hereabouts-move"))) {
+            Set<String> recorded = HistoryMove.recordedTopicIds(source);
+            return !recorded.isEmpty()
+                    && admin.listTopics().listings().get().stream()
+                            .noneMatch(
+                                    topic -> recorded.contains(topic.topicId().toString()));
+        } catch (ExecutionException e) {
+            throw new KafkaException("cannot list the Kafka topics: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     private boolean hasHistory() {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,12 @@ public final class HistoryMove {
     /** Returns whether a recorder has got further in the target than in the source, so the target is no mere copy. */
     public static boolean isAhead(HistoryDatabase target, HistoryDatabase source) throws HistoryException {
         return recordedUntil(target).isAfter(recordedUntil(source));
+    }
+
+    /** Returns the ids of the Kafka topics that a recorder has read for this database. */
+    public static Set<String> recordedTopicIds(HistoryDatabase database) throws HistoryException {
+        Select ids = new Select("DISTINCT topic_id", "checkpoints");
+        return Set.copyOf(database.read(sql -> sql.list(ids, row -> row.getString(1))));
     }
 
     private static Instant recordedUntil(HistoryDatabase database) throws HistoryException {

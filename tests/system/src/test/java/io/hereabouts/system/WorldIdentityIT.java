@@ -3,6 +3,7 @@ package io.hereabouts.system;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.CommandResult;
 import io.hereabouts.cli.launcher.Component;
@@ -12,6 +13,8 @@ import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -99,8 +102,16 @@ class WorldIdentityIT {
     @Test
     void shouldLetOneOfTwoConsolesMoveAndLeaveNoHistoryThatErasingWouldMiss() throws Exception {
         assertThat(run("world generate").code()).isZero();
-        createHistory();
+        try (Component _ = Component.start(Component.Kind.CONSOLE, cluster.settings(), waitsFor -> {})) {
+            await().ignoreExceptionsInstanceOf(SQLException.class)
+                    .until(() -> updateHistory("UPDATE checkpoints SET topic_id = topic_id") > 0);
+        }
         String[] postgis = switching(newDatabase());
+        updateHistory("UPDATE checkpoints SET topic_id = 'other-' || topic_id");
+        assertThatThrownBy(() -> start(Component.Kind.CONSOLE, postgis))
+                .hasMessageContainingAll(history().toString(), "was recorded from another Kafka");
+        updateHistory("UPDATE checkpoints SET topic_id = substr(topic_id, length('other-') + 1)");
+
         String[] superseded = switching(newDatabase());
         Runnable interrupt = () -> {
             throw new IllegalStateException("interrupted");
@@ -121,12 +132,21 @@ class WorldIdentityIT {
         }
         createHistory();
         assertThatThrownBy(() -> start(Component.Kind.CONSOLE, postgis))
-                .hasMessageContainingAll(history().toString(), "erasing would not reach");
+                .hasMessageContainingAll(history().toString(), "erasing would not reach", "PostGIS may lack");
         assertThat(history().resolve("history.db")).exists();
     }
 
     private Path history() {
         return cluster.directory.resolve("data/history");
+    }
+
+    private int updateHistory(String sql) throws SQLException {
+        try (var connection =
+                        DriverManager.getConnection("jdbc:sqlite:" + history().resolve("history.db"));
+                var statement = connection.createStatement()) {
+            statement.execute("PRAGMA busy_timeout = 60000");
+            return statement.executeUpdate(sql);
+        }
     }
 
     private void createHistory() throws Exception {
