@@ -90,6 +90,20 @@ describe('a request that hangs', () => {
         await upload.send(test.signal);
     });
 
+    it('should go on if a part that had timed out arrives before its repetition', async (test) => {
+        const requests = [];
+        test.mock.method(globalThis, 'fetch', async (url, { method }) => {
+            requests.push(`${method} ${url}`);
+            if (url.endsWith('offset=0')) return Response.json({ error: 'expected 1000000' }, { status: 409 });
+            return Response.json({ step: 'receiving', done: requests.length === 1 ? 0 : 1 / 1.5 });
+        });
+        const file = new File([new Uint8Array(1_500_000)], 'shops.csv');
+
+        await Object.assign(new Upload(file, () => {}), { path: 'uploads/u' }).send(test.signal);
+
+        assert.equal(requests.at(-1), 'PATCH api/uploads/u?offset=1000000');
+    });
+
     it('should end a preview, but not while the console works on it', async (test) => {
         const progress = { step: 'reading', done: 0, busy: true };
         const pass = serve(test, (request) => (request.startsWith('GET') ? progress : undefined));

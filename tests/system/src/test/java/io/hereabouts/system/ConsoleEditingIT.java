@@ -99,6 +99,7 @@ class ConsoleEditingIT {
 
         browser.find("#topic").sendKeys(Keys.HOME, "typed/");
         browser.sees("#snippet", "typed/#");
+        browser.sees("#no-messages", "Subscribe to see messages.");
         browser.press("#form", "enter");
         assertThat(browser.find("#topic").getDomProperty("value")).isEqualTo("typed/#");
     }
@@ -364,6 +365,10 @@ class ConsoleEditingIT {
         openAs("admin", "Operations");
         browser.resize(390, 800);
         browser.sees("#retained", "of no entity", "of door 1", "of door 2");
+        assertThat(browser.evaluate("(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)"
+                        + "(document.querySelector('nav'))"))
+                .as("the hidden pixels of the tabs")
+                .isEqualTo("0");
         assertThat(browser.text("#retained")).doesNotContain("Clear all");
         assertThat(browser.find("#retained td code").getSize().width).isGreaterThan(120);
         Rectangle payload = browser.find("#retained td:nth-child(3)").getRect();

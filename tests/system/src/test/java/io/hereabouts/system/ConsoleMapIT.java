@@ -128,11 +128,12 @@ class ConsoleMapIT {
         browser.sees("#inspector .reading", "271");
     }
 
-    @Test
-    void shouldOpenACardOnceTheConsoleAnswersAgain() {
-        Fault lost = faults.drop("GET /api/(state|entities/)");
+    @ParameterizedTest
+    @CsvSource({"GET /api/state", "GET /api/entities/"})
+    void shouldOpenACardOnceTheConsoleAnswersAgain(String request) {
+        Fault lost = faults.drop(request);
         open("entity=sensor/far");
-        browser.sees("#inspector", NO_ANSWER);
+        browser.sees("#inspector", NO_ANSWER, "Trying again…");
         lost.end();
         skipUntil(PAUSE, "#inspector", text -> text.contains("note " + MARKUP));
     }

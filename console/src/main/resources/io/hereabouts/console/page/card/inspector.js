@@ -3,7 +3,7 @@
 
 import { Activity } from './activity.js';
 import { alertsOf } from './alerts.js';
-import { getEntity, latest, pollShown, RETRY_MILLIS, session, settled, statusOf } from '../common/api.js';
+import { getEntity, latest, NoAnswer, pollShown, RETRY_MILLIS, session, settled, statusOf } from '../common/api.js';
 import { showHistory } from './cardhistory.js';
 import { choices, choose } from '../map/choices.js';
 import { $, closer, fill, focused, h, pairs, patch } from '../common/dom.js';
@@ -144,8 +144,9 @@ function reveal(geometry) {
  * @param {Chosen} chosen
  */
 async function render(signal, { id, at, zoom, entities = [] }) {
-    // If the latest state is unavailable, the card still shows the world model's data, and reports the failure later.
-    const known = id ? await stateOf(id, signal).catch(() => null) : null;
+    const { value: known = null, error } = await settled(id ? stateOf(id, signal) : undefined);
+    // After any other failure, the card still shows the world model's data, and reports the failure later.
+    if (error instanceof NoAnswer) throw error;
     const entity = await entityOf(id, known, signal);
     if (signal.aborted) return;
     const fix = fixOf(id, known);

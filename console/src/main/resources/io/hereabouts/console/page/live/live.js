@@ -108,11 +108,16 @@ function subscribed({ client, reason }) {
     renderEvents();
 }
 
+function unsubscribed() {
+    running.client = null;
+    fill($('live-figures'));
+    messages.render();
+}
+
 const connect = latest(
     100,
     async (signal) => {
-        running.client = null;
-        fill($('live-figures'));
+        unsubscribed();
         fill($('live-status'), state.live !== '' && 'Subscribing…');
         if (!state.live) return;
         const wanted = {
@@ -132,8 +137,7 @@ const connect = latest(
     },
     (error) => {
         const isRefused = error instanceof ApiError && error.status < 500;
-        running.client = null;
-        fill($('live-figures'));
+        unsubscribed();
         fill($('live-error'), error.message);
         fill($('live-status'), !isRefused && 'Trying again…');
         if (isRefused) update({ live: '' });

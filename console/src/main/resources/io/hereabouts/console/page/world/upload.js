@@ -1,6 +1,6 @@
 // The requests that upload a file, preview it and import it.
 
-import { documentOf, get, NoAnswer, post, request, settled, whole } from '../common/api.js';
+import { documentOf, get, NoAnswer, post, request, settled, statusOf, whole } from '../common/api.js';
 import { required } from '../common/values.js';
 import { Unconfirmed, Writer } from '../common/writes.js';
 
@@ -62,18 +62,29 @@ export class Upload {
     async send(signal) {
         const { name, size } = this.file;
         this.#report({ step: 'receiving' });
-        let offset = 0;
-        if (this.path) {
-            const { step, done } = await get(this.path, null, signal);
-            offset = step === 'receiving' ? Math.round(done * size) : size;
-        }
+        let offset = this.path ? await this.#received(signal) : 0;
         this.path ??= `uploads/${(await post('uploads', { name, size }, signal)).id}`;
         for (; offset < size; offset += PART_BYTES) {
             this.#report({ step: 'receiving', done: offset / size });
             const part = await partOf(this.file, offset);
             const inTime = AbortSignal.any([signal, AbortSignal.timeout(PART_MILLIS)]);
-            await request('PATCH', `${this.path}?offset=${offset}`, part, inTime);
+            try {
+                await request('PATCH', `${this.path}?offset=${offset}`, part, inTime);
+            } catch (error) {
+                // An earlier request with this part may have arrived after its timeout.
+                if (statusOf(error) !== 409 || (await this.#received(signal)) <= offset) throw error;
+            }
         }
+    }
+
+    /**
+     * Asks how many bytes of the file the console has.
+     *
+     * @param {AbortSignal} signal
+     */
+    async #received(signal) {
+        const { step, done } = await get(required(this.path), null, signal);
+        return step === 'receiving' ? Math.round(done * this.file.size) : this.file.size;
     }
 
     /**
