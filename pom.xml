@@ -63,6 +63,8 @@
     <class.archive.skip>${skipITs}</class.archive.skip>
     <!-- Only ./verify checks the format, because the first check of all files takes a minute. -->
     <spotless.check.skip>true</spotless.check.skip>
+    <!-- The paths that Error Prone skips, as a regular expression. .ci/run also skips the unchanged files. -->
+    <errorprone.excluded>.*/target/generated-.*/.*</errorprone.excluded>
     <!-- Jazzer instruments classes only while it fuzzes, because that would slow down the other tests in the JVM. -->
     <fuzzing>false</fuzzing>
     <!-- In the profile "long", JaCoCo sets this property to the option that loads its agent. -->
@@ -490,7 +492,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*/.*
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded}
                   -Xep:ExposedPrivateType:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF
                   -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
                   -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
