@@ -66,11 +66,11 @@ final class PostgisMove {
                     e);
         }
         if (hasHistory()) {
-            throw new IllegalStateException(
-                    "this system records in PostGIS, so it does not use the history in "
-                            + history
-                            + ", and erasing would not reach it. PostGIS may lack its rows, because earlier releases"
-                            + " did not move them, so move that directory out of the data directory, and keep it if you need them");
+            throw new IllegalStateException("this system records in PostGIS, so it does not use the history in "
+                    + history
+                    + ", and erasing would not reach it. PostGIS may lack its rows, because earlier releases"
+                    + " did not move them, so move that directory out of the data directory,"
+                    + " and keep it if you need them");
         }
     }
 
