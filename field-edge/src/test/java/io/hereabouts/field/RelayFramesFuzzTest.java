@@ -50,7 +50,7 @@ class RelayFramesFuzzTest {
      * allocate memory for every comparison of strings.
      */
     private static final InputLimits LIMITS =
-            new InputLimits(Duration.ofSeconds(5), System.getenv("JAZZER_FUZZ") == null ? 256L << 20 : 4L << 30);
+            new InputLimits(Duration.ofSeconds(6), System.getenv("JAZZER_FUZZ") == null ? 256L << 20 : 4L << 30);
 
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final OverlayMessage.Stamp STAMP = new OverlayMessage.Stamp(3, 0, 0, 1);

@@ -130,7 +130,7 @@ class OverviewTest {
         }
         publish("small", fix(1, 2), "{\"speed\": 7}");
 
-        new InputLimits(Duration.ofSeconds(5), 2L << 30)
+        new InputLimits(Duration.ofSeconds(20), 1L << 30)
                 .check(() -> assertThat(overview("", false, EARTH, 0, true)
                                 .at("/markers/1999/properties/value")
                                 .asInt())

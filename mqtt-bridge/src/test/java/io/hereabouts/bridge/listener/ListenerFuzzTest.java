@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(BufferLeaks.class)
 class ListenerFuzzTest {
 
-    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(2), 256L << 20);
+    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(3), 256L << 20);
     private static final int MAX_INPUT = 40 << 10;
     private static final List<Action> ACTIONS = List.of(Action.values());
 

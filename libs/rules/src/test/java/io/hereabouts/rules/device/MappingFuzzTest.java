@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MappingFuzzTest {
 
-    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(5), 1L << 30);
+    private static final InputLimits LIMITS = new InputLimits(Duration.ofSeconds(15), 1L << 30);
     private static final int MAX_PAYLOAD = 1_800_000;
 
     private static byte[] hex(String digits) {

@@ -103,7 +103,7 @@ class RuleGuessFuzzTest {
                 .map(message -> new Unrecognized(message, 1, null))
                 .toList();
 
-        new InputLimits(Duration.ofSeconds(10), 3L << 30)
+        new InputLimits(Duration.ofSeconds(20), 3L << 30)
                 .check(() -> assertThat(RuleGuess.of(messages)).allMatch(guess -> guess.refusal() != null));
     }
 

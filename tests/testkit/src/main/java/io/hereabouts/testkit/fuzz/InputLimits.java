@@ -6,8 +6,9 @@ import java.time.Duration;
 
 /**
  * The limits on the CPU time and the memory that one hostile input may cost in a test. Both are measured for the
- * calling thread, so the load of the machine does not change the result. A test also needs JUnit's {@code @Timeout} for
- * code that never returns.
+ * calling thread. The allocated bytes are the same on every machine, so their limit can be tight. The same work takes
+ * up to three times the CPU time on a slow or shared processor, so that limit must be at least six times what a fast
+ * machine needs. A test also needs JUnit's {@code @Timeout} for code that never returns.
  *
  * @param cpuTime the maximum CPU time for one input
  * @param allocatedBytes the maximum heap memory that one input may allocate, including garbage
