@@ -50,15 +50,11 @@ public final class ContentRouting {
 
     /**
      * Returns the content filter by which publications are routed for a filter, or an empty string if there is none.
-     * The detail is a result of {@link #filter}, or a subscription of an {@link Announcement}. An edge of version 4.0.0
-     * also sends its demands, which contain a space and no content filter.
+     * The detail is a result of {@link #filter}, or a subscription of an {@link Announcement}.
      */
     private static String expressionOf(String detail) throws UndecodableException {
         if (detail.startsWith(EXPRESSION_PREFIX)) {
             return detail.substring(EXPRESSION_PREFIX.length());
-        }
-        if (detail.contains(" ")) {
-            return "";
         }
         StoredSubscription stored = Framing.decode(Base64.getDecoder().decode(detail), StoredSubscription.class);
         return stored.getDetection().isEmpty() ? stored.getContentFilter() : "";

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
-import io.hereabouts.field.uplink.Demand;
-import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.session.SubscriptionCodec;
@@ -106,13 +104,7 @@ class ContentRoutingTest {
 
     @Test
     void shouldForwardIfTheFilterOrThePublicationIsNotUnderstood() {
-        Filter ofVersion400 = new Demand(BUSES, NeighborhoodId.EVERYWHERE, "").toFilter();
-
-        assertThat(List.of(
-                        ofVersion400,
-                        new Filter(BUSES, "%"),
-                        new Filter(BUSES, "AAAA"),
-                        ContentRouting.filter(BUSES, "future(")))
+        assertThat(List.of(new Filter(BUSES, "%"), new Filter(BUSES, "AAAA"), ContentRouting.filter(BUSES, "future(")))
                 .allMatch(filter -> forwards(filter, slow()));
         assertThat(routing.mayAccept(entry(new byte[3]))).accepts(BY_CONTENT);
     }

@@ -1,7 +1,6 @@
 package io.hereabouts.edgeapi;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +27,6 @@ public record ClientInfo(
         int queued,
         @Nullable Drop lastDrop,
         List<String> problems) {
-
-    public ClientInfo {
-        // An edge of an older release does not send the list.
-        problems = Objects.requireNonNullElse(problems, List.of());
-    }
 
     /**
      * A message for the client that the edge has dropped.
