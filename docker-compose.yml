@@ -1,5 +1,5 @@
-# Runs Hereabouts as separate containers on one machine; see docs/guides/installation.md. You need Compose v2 or
-# docker-compose 1.29.
+# Runs Hereabouts as separate containers on one machine; see docs/guides/installation.md. You need Compose 2.24 or
+# newer.
 #
 # No service requires authentication, so all ports are bound to 127.0.0.1. To admit other machines, add
 # deploy/docker/secure.yml. The variable UNAUTHENTICATED_MQTT_ADDRESS opens MQTT to them without any login.
@@ -35,7 +35,7 @@ x-hereabouts: &hereabouts
   <<: *own-image
   image: ${HEREABOUTS_IMAGE:-hereabouts}
 
-# The direct dependency on Kafka makes docker-compose 1.29 stop Kafka last, so that the other services can still commit.
+# Compose stops the services in the reverse order of their dependencies, so they can still commit to Kafka.
 x-kafka-ready: &kafka-ready
   kafka:
     condition: service_healthy

@@ -130,7 +130,7 @@ services:
       - kafka-keys:/etc/kafka/secrets:ro
       - kafka-client:/etc/kafka-client:ro
 
-  # The servers depend on every broker, so that docker-compose 1.29 stops the brokers last.
+  # The servers depend on every broker, so that Compose stops the brokers last.
   topics: &server
     <<: *client
     depends_on:

@@ -1,6 +1,6 @@
 # Adds TLS and a security file to docker-compose.yml, and publishes MQTT and the console on all addresses. It needs the
-# files security/security.yaml, tls/server.crt and tls/server.key in the checkout, and Compose 2.24 or newer for the tag
-# !reset. See "TLS and passwords" in docs/guides/installation.md.
+# files security/security.yaml, tls/server.crt and tls/server.key in the checkout. See "TLS and passwords" in
+# docs/guides/installation.md.
 
 x-secured: &secured
   # The whole directory is mounted, because a container does not see that a mounted file was replaced.
