@@ -93,7 +93,7 @@ abstract class HistoryQuery implements Callable<Integer> {
         parameter("limit", PAGE_SIZE);
         String descriptor = selection.descriptor();
 
-        JsonNode first = read(path, descriptor);
+        JsonNode first = Export.readPatiently(() -> read(path, descriptor));
         output.write(
                 out -> switch (chosen) {
                     case "table" -> new HistoryTable(listing, first, range, now.getZone(), out);

@@ -184,7 +184,7 @@ public final class StateCommand implements Callable<Integer> {
         }
         if (entity != null) {
             String url = "/api/state/" + ConsoleClient.escaped(entity) + ConsoleClient.query(time);
-            JsonNode feature = warn(console.send("GET", url, ""));
+            JsonNode feature = warn(Export.readPatiently(() -> console.send("GET", url, "")));
             if (csv != null) {
                 return export(csv, new Export.Page(List.of(feature), null), _ -> new Export.Page(List.of(), null));
             }
@@ -235,7 +235,7 @@ public final class StateCommand implements Callable<Integer> {
                             ? count + " " + page.path("next").asText()
                             : null);
         };
-        return export(csv, pages.read("0 "), pages);
+        return export(csv, Export.readPatiently(() -> pages.read("0 ")), pages);
     }
 
     private int export(String csv, Export.Page first, Export.Source rest) throws Exception {

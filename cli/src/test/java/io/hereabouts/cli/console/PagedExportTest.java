@@ -37,6 +37,30 @@ class PagedExportTest {
     }
 
     @Test
+    void shouldReadTheFirstPageAgainWhileTheConsoleIsBusy() throws Exception {
+        assertThat(visits(List.of(BUSY, page("van/1", "null", "")))).isZero();
+
+        assertThat(out.toString()).hasLineCount(2).contains("van/1");
+    }
+
+    @Test
+    void shouldReadTheFirstPageOfTheStateAgainWhileTheConsoleIsBusy() throws Exception {
+        String van = "{'id':'van/1','properties':{'entity':'van/1'}}";
+
+        assertThat(run(
+                        new StateCommand(),
+                        "--prefix=van/",
+                        List.of(BUSY, new Answer(200, "{'features':[" + van + "]}"))))
+                .isZero();
+        assertThat(run(new StateCommand(), "van/1", List.of(BUSY, new Answer(200, van))))
+                .isZero();
+
+        assertThat(out.toString().lines())
+                .filteredOn(row -> row.startsWith("van/1"))
+                .hasSize(2);
+    }
+
+    @Test
     void shouldNotReadAPageAgainAfterAnotherError() throws Exception {
         Answer broken = new Answer(503, "{'error':'the database is down'}");
 
@@ -75,8 +99,12 @@ class PagedExportTest {
                 200, "{'visits':[{'entity':'%s'}],'next':%s,'warnings':[%s]}".formatted(entity, next, warnings));
     }
 
-    /** Returns the exit code. */
     private int visits(List<Answer> answers) throws IOException {
+        return run(new HistoryCommand(), "visits", answers);
+    }
+
+    /** Returns the exit code. */
+    private int run(Object command, String argument, List<Answer> answers) throws IOException {
         Queue<Answer> left = new ConcurrentLinkedQueue<>(answers);
         HttpServer console =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
@@ -89,11 +117,11 @@ class PagedExportTest {
                 });
         console.start();
         try {
-            return new CommandLine(new HistoryCommand())
+            return new CommandLine(command)
                     .setOut(new PrintWriter(out, true))
                     .setErr(new PrintWriter(err, true))
                     .execute(
-                            "visits",
+                            argument,
                             "--format=csv",
                             "--console=http://127.0.0.1:" + console.getAddress().getPort());
         } finally {

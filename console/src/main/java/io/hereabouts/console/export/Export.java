@@ -6,6 +6,7 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,21 +26,29 @@ public interface Export {
         /** Reads the page after a {@link Page#next}. */
         Page read(String after) throws Exception;
 
-        /** Tries a page eight times while the console answers 429, so that a busy moment ends no export. */
-        private Page readPatiently(String after) throws Exception {
-            for (int attempt = 1; ; attempt++) {
-                try {
-                    return read(after);
-                } catch (Exception e) {
-                    boolean isBusy = Throwables.getCausalChain(e).stream()
-                            .anyMatch(cause -> cause instanceof HttpStatusException http && http.status() == 429);
-                    if (!isBusy || attempt == 8) {
-                        throw e;
-                    }
+        private @Nullable Page following(Page page) throws Exception {
+            String next = page.next();
+            return next == null ? null : readPatiently(() -> read(next));
+        }
+    }
+
+    /**
+     * Reads a page, and tries eight times in about 13 s while the console is busy, so that a busy moment ends no export.
+     * The console is busy if the failure is, or is caused by, an {@link HttpStatusException} with the status 429.
+     */
+    static <T> T readPatiently(Callable<T> page) throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return page.call();
+            } catch (Exception e) {
+                boolean isBusy = Throwables.getCausalChain(e).stream()
+                        .anyMatch(cause -> cause instanceof HttpStatusException http && http.status() == 429);
+                if (!isBusy || attempt == 8) {
+                    throw e;
                 }
-                // Most refusals follow a wait in the console, but those of a proxy or a full console come at once.
-                Thread.sleep(Duration.ofMillis(50L << attempt));
             }
+            // Most refusals follow a wait in the console, but those of a proxy or a full console come at once.
+            Thread.sleep(Duration.ofMillis(50L << attempt));
         }
     }
 
@@ -70,15 +79,13 @@ public interface Export {
     default void abandon(String reason) throws IOException {}
 
     /**
-     * Writes a whole list. A page is read again if its failure is, or is caused by, an {@link HttpStatusException} with
-     * the status 429. If a page fails for good, the file is {@linkplain #abandon marked}, and the failure is thrown.
+     * Writes a whole list, whose further pages are {@linkplain #readPatiently read patiently}. If a page fails for good,
+     * the file is {@linkplain #abandon marked}, and the failure is thrown.
      */
     default void writeAll(Page first, Source rest, Progress progress) throws Exception {
         try {
             for (boolean isSurvey : needsSurvey() ? List.of(true, false) : List.of(false)) {
-                for (Page page = first;
-                        page != null;
-                        page = page.next() == null ? null : rest.readPatiently(page.next())) {
+                for (Page page = first; page != null; page = rest.following(page)) {
                     if (isSurvey) {
                         survey(page.items());
                     } else {

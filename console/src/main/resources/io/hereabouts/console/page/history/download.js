@@ -1,7 +1,7 @@
 // Saves an answer of the API as a file. A plain link could neither send a selection nor show an error, and would leave
 // the beginning of a file behind when the connection fails.
 
-import { queryString, request } from '../common/api.js';
+import { queryString, request, RETRY_MILLIS, statusOf } from '../common/api.js';
 import { sheet } from '../common/dialogs.js';
 import { button, fill, h } from '../common/dom.js';
 import { inLocalZone, localTime } from './range.js';
@@ -52,6 +52,24 @@ async function wholeBody(response, onProgress) {
     throw new Error(`The download broke off: ${INCOMPLETE.exec(tail)?.[1] ?? 'the connection was lost'}.`);
 }
 
+/**
+ * Sends a request again for as long as the console is too busy for it. An aborted request ends the attempts.
+ *
+ * @param {() => Promise<Response>} send
+ * @param {() => void} onBusy
+ */
+async function patiently(send, onBusy) {
+    for (;;) {
+        try {
+            return await send();
+        } catch (error) {
+            if (statusOf(error) !== 429) throw error;
+            onBusy();
+        }
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+    }
+}
+
 /** @param {Blob} table */
 const hasOnlyHeadings = async (table) => table.size < TAIL_BYTES && !(await table.text()).trim().includes('\n');
 
@@ -90,10 +108,14 @@ export async function download(name, time, prepare, extension = 'csv') {
     const unguard = guardUnsaved(() => true);
     try {
         const { path, query, body, format = 'excel-csv' } = await prepare(signal);
-        const response = await inLocalZone((timeZone) =>
+        /** @param {string} timeZone */
+        const send = (timeZone) =>
             request(body ? 'POST' : 'GET', `${path}?${queryString({ ...query, format, timeZone })}`, body, signal, {
                 'End-Mark': 'true',
-            }),
+            });
+        const response = await patiently(
+            () => inLocalZone(send),
+            () => fill(progress, 'The console is busy. Waiting for a turn…'),
         );
         const blob = await wholeBody(response, (bytes) => fill(progress, `${size(bytes)} received…`));
         const warning = response.headers.get('History-Warning');
