@@ -3,6 +3,7 @@ package io.hereabouts.console.history;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.state.PayloadJson;
+import io.hereabouts.history.FieldSearch;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryPage;
 import io.hereabouts.history.HistoryQueries;
@@ -121,8 +122,13 @@ final class MessageEndpoints {
                         : coverages.ofReadings(readable, only, parameters.ofCoverage()),
                 (after, limit) -> {
                     Pages.Items page = pages.read(after, limit);
-                    if (after == null) {
-                        Misspellings.ofFields(fields, page).forEach(answer::warn);
+                    if (after == null && (page.next() != null || !page.list().isEmpty())) {
+                        List<String> missing = Misspellings.missingOn(page, fields);
+                        if (page.next() != null) {
+                            missing = selected.missingFields(
+                                    new FieldSearch(missing, /* needsNumber= */ false), topic, range);
+                        }
+                        Misspellings.ofFields(missing, page).forEach(answer::warn);
                     }
                     return page;
                 });
@@ -154,7 +160,9 @@ final class MessageEndpoints {
         Area area = Request.required("within", selected.area());
         selected.warnOfMistakes(answer);
         answer.send(() -> coverages.ofPositions(readable, null, parameters), (after, limit) -> {
-            String last = after == null ? null : Paging.Cursor.parse(after).key();
+            String last = after == null
+                    ? null
+                    : Pages.entityInCursor(Paging.Cursor.parse(after).key()).value();
             HistoryPage<Presence> page = history.entities(area, range, last, limit);
             List<Presence> found = selected.amongThoseInArea(page.items(), Presence::entity);
             Map<String, String> names = displayNames.of(found.stream().map(Presence::entity), request, answer);

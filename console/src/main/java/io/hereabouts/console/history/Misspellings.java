@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,30 +56,27 @@ final class Misspellings {
                 + suggestion(field, numbersOf(request, entities));
     }
 
-    /** Like {@link #ofField}, if later pages may have values. A field that is in the last payloads gets no warning. */
-    Optional<String> ofFieldOfFirstPage(Request request, String field, List<EntityId> entities) {
-        Set<String> known = numbersOf(request, entities);
-        return known.contains(field)
-                ? Optional.empty()
-                : Optional.of("field: no message in the first part of this table has a number in '" + field + "'"
-                        + suggestion(field, known));
+    /** Returns those of some fields in which none of the messages on a page has a value. */
+    static List<String> missingOn(Pages.Items page, List<String> fields) {
+        Set<String> missing = new LinkedHashSet<>(fields);
+        missing.remove(".");
+        for (int i = 0; i < page.list().size() && !missing.isEmpty(); i++) {
+            missing.removeIf(
+                    PayloadCells.of(Listing.MESSAGES, page.list().get(i)).names()::contains);
+        }
+        return List.copyOf(missing);
     }
 
-    /** Returns a warning for each field that none of the messages on the first page of a table has. */
-    static List<String> ofFields(List<String> fields, Pages.Items first) {
-        Set<String> missing = new LinkedHashSet<>(first.list().isEmpty() ? List.of() : fields);
-        missing.remove(".");
-        Set<String> known = new TreeSet<>();
-        for (int i = 0; i < first.list().size() && !missing.isEmpty(); i++) {
-            Set<String> names =
-                    PayloadCells.of(Listing.MESSAGES, first.list().get(i)).names();
-            missing.removeIf(names::contains);
-            names.stream().takeWhile(_ -> known.size() < CsvTable.MAX_FIELDS).forEach(known::add);
-        }
-        String table = first.next() == null ? "this table" : "the first part of this table";
+    /** Returns a warning about each field that a table of messages lacks, and suggests a field from one of its pages. */
+    static List<String> ofFields(List<String> missing, Pages.Items page) {
+        Set<String> known = page.list().stream()
+                .flatMap(item -> PayloadCells.of(Listing.MESSAGES, item).names().stream())
+                .distinct()
+                .limit(missing.isEmpty() ? 0 : CsvTable.MAX_FIELDS)
+                .collect(Collectors.toCollection(TreeSet::new));
         return missing.stream()
                 .map(field ->
-                        "field: no message in " + table + " has a value in '" + field + "'" + suggestion(field, known))
+                        "field: no message in this table has a value in '" + field + "'" + suggestion(field, known))
                 .toList();
     }
 

@@ -5,7 +5,9 @@ import io.hereabouts.console.http.Request;
 import io.hereabouts.history.Cursor;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryPage;
+import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.http.AnswerBudget;
+import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.world.WorldUnavailableException;
 import java.util.List;
 import java.util.function.Function;
@@ -57,5 +59,14 @@ interface Pages {
     /** Parses {@code after} for a list that is ordered by time, or rejects the request with status 400. */
     static Cursor.@Nullable Token cursor(@Nullable String after) {
         return after == null ? null : Request.parsed("after", () -> Cursor.Token.parse(after));
+    }
+
+    /** Parses the id in the cursor of a list that is ordered by entity, or rejects the request with status 400. */
+    static EntityId entityInCursor(String id) {
+        try {
+            return EntityId.of(id);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(400, "after: expected the value of 'next' from the previous page");
+        }
     }
 }

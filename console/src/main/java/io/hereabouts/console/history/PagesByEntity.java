@@ -48,8 +48,7 @@ record PagesByEntity(SelectedEntities selected, TimeRange reach, int rowsAtOnce,
         String position = after == null || cursor[0].isEmpty() ? null : cursor[0];
         String reached = after == null
                 ? ""
-                : Request.parsed("after", () -> EntityId.of(cursor.length == 2 ? cursor[1] : ""))
-                        .value();
+                : Pages.entityInCursor(cursor.length == 2 ? cursor[1] : "").value();
         Queue<Member> waiting =
                 new ArrayDeque<>(position == null ? List.of() : selected.membersAmong(List.of(EntityId.of(reached))));
         position = waiting.isEmpty() ? null : position;

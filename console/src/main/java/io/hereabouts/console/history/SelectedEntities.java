@@ -3,6 +3,7 @@ package io.hereabouts.console.history;
 import io.hereabouts.console.history.FixSearches.Place;
 import io.hereabouts.console.state.EntitySelection;
 import io.hereabouts.console.state.SelectionParser;
+import io.hereabouts.history.FieldSearch;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryPage;
 import io.hereabouts.history.HistoryQueries;
@@ -217,6 +218,26 @@ final class SelectedEntities {
         Set<String> standing =
                 !selection.testsFixedPlaces() ? Set.of() : standing(members(reach, Member::standsInArea));
         return new MessageSelection(range, null, area, standing, topic);
+    }
+
+    /**
+     * Returns the fields that no message of the selected entities has during {@code reach}. Returns no field if that
+     * cannot be decided by one query, because the result is only for a warning.
+     */
+    List<String> missingFields(FieldSearch search, @Nullable TopicFilter topic, TimeRange reach)
+            throws HistoryException, WorldUnavailableException {
+        try {
+            return search.fields().isEmpty()
+                    ? List.of()
+                    : history.missingFields(messages(topic, reach).during(reach), search);
+        } catch (TooComplexException e) {
+            return List.of();
+        } catch (HistoryException e) {
+            if (e.reason() != HistoryException.Reason.TIMED_OUT) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     /** Returns those messages of some members that are in the area. */

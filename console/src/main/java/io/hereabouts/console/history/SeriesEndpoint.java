@@ -3,6 +3,7 @@ package io.hereabouts.console.history;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.hereabouts.console.http.Request;
+import io.hereabouts.history.FieldSearch;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.Measure;
@@ -100,32 +101,28 @@ record SeriesEndpoint(Selections selections, Coverages coverages, Misspellings m
                     boolean isWhole = after == null && page.next() == null;
                     table.describe(
                             answer, first.kind() == null && (isByEntity || !isWhole) && history.hasResults(reach));
-                    if (after == null && !(isWhole && page.list().isEmpty())) {
-                        warnOfFieldsWithoutValues(request, table, isWhole, examples, answer);
+                    if (isWhole && !page.list().isEmpty()) {
+                        for (Measure measure : table.withoutValues()) {
+                            Optional<String> reason = table.whyEmpty(measure);
+                            answer.warn(
+                                    reason.isPresent() ? reason.get() : whyEmpty(request, measure, examples.find()));
+                        }
+                    } else if (after == null && !isWhole) {
+                        // The warnings of a file are sent before its other pages are read.
+                        for (String field : selected.missingFields(searchOfUnseenFields(table), topic, reach)) {
+                            answer.warn(misspellings.ofField(request, field, examples.find()));
+                        }
                     }
                     return page;
                 });
     }
 
-    /**
-     * Judges by the first page, because the warnings of a file are sent before its other pages are read.
-     *
-     * @param isWhole whether the table has no further page
-     */
-    private void warnOfFieldsWithoutValues(
-            Request request, SeriesTable table, boolean isWhole, Examples examples, HistoryAnswer answer)
-            throws HistoryException, WorldUnavailableException {
-        List<EntityId> entities = table.withoutValues().isEmpty() ? List.of() : examples.find();
-        for (Measure measure : table.withoutValues()) {
-            Optional<String> reason = table.whyEmpty(measure);
-            if (isWhole) {
-                answer.warn(reason.orElseGet(() -> whyEmpty(request, measure, entities)));
-            } else if (reason.isEmpty() && measure.kind() != SeriesKind.DISTANCE) {
-                misspellings
-                        .ofFieldOfFirstPage(request, measure.field(), entities)
-                        .ifPresent(answer::warn);
-            }
-        }
+    private static FieldSearch searchOfUnseenFields(SeriesTable table) {
+        List<String> fields = table.withoutValues().stream()
+                .filter(measure -> measure.kind() != SeriesKind.DISTANCE)
+                .map(Measure::field)
+                .toList();
+        return new FieldSearch(fields, /* needsNumber= */ true);
     }
 
     private static boolean isEntity(String by) {

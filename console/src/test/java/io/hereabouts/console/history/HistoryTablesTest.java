@@ -9,6 +9,7 @@ import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryQueries;
 import io.hereabouts.history.TimeRange;
+import io.hereabouts.runtime.http.Paging;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -30,6 +31,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +82,8 @@ class HistoryTablesTest {
         for (int hour = 0; hour < 3; hour++) {
             addMessage(READINGS, "van/1", hour, "{\"speed\":1,\"engine\":{\"rpm\":900}}");
         }
+        addMessage(READINGS, "mixed/1", 0, "{\"speed\":1}");
+        addMessage(READINGS, "mixed/2", 2, "{\"air\":{\"pm10\":7},\"label\":\"roof\"}");
     }
 
     @AfterAll
@@ -136,6 +140,66 @@ class HistoryTablesTest {
                 .contains("'sped'", table.startsWith("messages") ? "did you mean 'speed'?" : "a number");
         assertThat(send(query + "&format=csv").headers().allValues("History-Warning"))
                 .anyMatch(warning -> warning.contains("'sped'"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "series?by=entity&step=3600&limit=1&prefix=mixed/",
+                "series?step=3600&limit=1&prefix=mixed/",
+                "messages?limit=1&prefix=mixed/"
+            })
+    void shouldNotWarnOfAFieldThatOnlyLaterPagesHave(String table) throws Exception {
+        String query = table + "&field=speed&field=air.pm10&field=label" + RANGE;
+
+        assertThat(get(query).path("warnings"))
+                .map(JsonNode::asText)
+                .filteredOn(warning -> warning.startsWith("field: "))
+                .isEqualTo(
+                        table.startsWith("messages")
+                                ? List.of()
+                                : List.of("field: no recorded message in this range has a number in 'label'"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "track/van/1?",
+                "messages?",
+                "entities?bbox=0,0,2,2",
+                "series?field=speed&step=3600&prefix=van/",
+                "series?field=speed&step=3600&by=entity",
+                "days?",
+                "visits?",
+                "../events?",
+                "replays?"
+            })
+    void shouldAnswerADamagedCursorWithAPageOrWithStatus400(String list) throws Exception {
+        List<String> positions = List.of(
+                "0_0", "0_1", "0_f", "0_" + "9".repeat(32), "-999999999999999_1", "999999999999999_999999999", "0_");
+        List<String> cursors = new ArrayList<>(positions);
+        for (String position : positions) {
+            cursors.add(new Paging.Cursor(position + " van/1", 0).toString());
+            cursors.add(new Paging.Cursor(position + " ", 999_999_999).toString());
+        }
+
+        for (String cursor : cursors) {
+            assertThat(exchange(list + RANGE + "&after=" + cursor).statusCode())
+                    .as(cursor)
+                    .isIn(200, 400);
+        }
+    }
+
+    /** PostgreSQL cannot compare a text that contains U+0000. */
+    @ParameterizedTest
+    @ValueSource(strings = {"messages?", "entities?bbox=0,0,2,2", "series?field=speed&by=entity", "days?"})
+    void shouldRefuseACursorThatNamesNoEntity(String list) throws Exception {
+        for (String key : List.of("", " van\0", "van\0", "0_1 van\0")) {
+            var response = exchange(list + RANGE + "&after=" + new Paging.Cursor(key, 0));
+
+            assertThat(response.statusCode()).as(key).isEqualTo(400);
+            assertThat(response.body()).contains("after: expected the value of 'next'");
+        }
     }
 
     @Test
@@ -212,11 +276,15 @@ class HistoryTablesTest {
     }
 
     private HttpResponse<String> send(String query) throws Exception {
-        var response = http.send(
-                HttpRequest.newBuilder(console.url().resolve("/api/history/" + query))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        var response = exchange(query);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return response;
+    }
+
+    private HttpResponse<String> exchange(String query) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(console.url().resolve("/api/history/").resolve(query))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -233,6 +233,11 @@ public final class HistoryQueries {
         });
     }
 
+    /** Returns the fields that none of the selected messages has, in the order of the search. */
+    public List<String> missingFields(MessageSelection messages, FieldSearch search) throws HistoryException {
+        return database.read(sql -> search.missingIn(sql, scope, messages));
+    }
+
     /** Returns whether a range has results of aggregates, for which a {@link #series} without a kind is a level. */
     public boolean hasResults(TimeRange range) throws HistoryException {
         return database.read(sql -> {

@@ -8,6 +8,8 @@ import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.json.NonFiniteNumbers;
 import java.io.IOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,21 @@ final class JsonPayloads {
     /** The length of the longest exponent that PostgreSQL's type numeric always accepts, as in {@code e-999}. */
     private static final int MAX_EXPONENT_LENGTH = 5;
 
+    /** The two columns of a message that {@link #read} needs. */
+    static final String COLUMNS = HistoryQueries.bounded("payload") + ", " + HistoryQueries.bounded("raw_payload");
+
     private JsonPayloads() {}
+
+    /**
+     * Returns the payload of a stored message, or null if that payload is not JSON or is too large.
+     *
+     * @param column the index of the first of the {@link #COLUMNS}
+     */
+    static @Nullable String read(ResultSet row, int column) throws SQLException {
+        String json = Sql.text(row, column);
+        byte[] raw = json == null ? row.getBytes(column + 1) : null;
+        return raw == null ? json : anyTextOf(raw);
+    }
 
     /**
      * Returns a payload as text if it is JSON in UTF-8 that PostgreSQL can convert to jsonb, and otherwise null. A
@@ -108,6 +124,16 @@ final class JsonPayloads {
             return Math.abs(value) < MAX_MAGNITUDE ? OptionalDouble.of(value) : OptionalDouble.empty();
         } catch (IOException e) {
             return OptionalDouble.empty();
+        }
+    }
+
+    /** Returns whether a payload has any value except null in a field, such as {@code speed} or {@code engine.rpm}. */
+    static boolean hasValue(String json, String field) {
+        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(json)) {
+            parser.nextToken();
+            return moveTo(parser, field) && parser.currentToken() != JsonToken.VALUE_NULL;
+        } catch (IOException e) {
+            return false;
         }
     }
 

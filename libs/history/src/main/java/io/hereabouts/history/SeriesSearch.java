@@ -69,13 +69,11 @@ final class SeriesSearch {
     private static final long FIRST_WINDOW_MILLIS = 60_000;
     private static final int WINDOW_GROWTH = 4;
 
-    private static final String PAYLOADS =
-            HistoryQueries.bounded("payload") + ", " + HistoryQueries.bounded("raw_payload");
-
-    private static final String COLUMNS = "entity, topic, " + PAYLOADS + ", kafka_offset, replayed, arrived";
+    private static final String COLUMNS =
+            "entity, topic, " + JsonPayloads.COLUMNS + ", kafka_offset, replayed, arrived";
 
     /** The columns of samples without a filter, which need only payloads. */
-    private static final String SAMPLE_COLUMNS = "NULL, NULL, " + PAYLOADS;
+    private static final String SAMPLE_COLUMNS = "NULL, NULL, " + JsonPayloads.COLUMNS;
 
     /** The columns of a distance without a filter, which needs no payloads. */
     private static final String FIX_COLUMNS = "entity, topic, NULL, NULL, kafka_offset, replayed, arrived";
@@ -231,9 +229,7 @@ final class SeriesSearch {
     }
 
     private static @Nullable String jsonOf(ResultSet row) throws SQLException {
-        String json = Sql.text(row, 7);
-        byte[] raw = json == null ? row.getBytes(8) : null;
-        return raw == null ? json : JsonPayloads.anyTextOf(raw);
+        return JsonPayloads.read(row, 7);
     }
 
     private static ContentFilter.Input filterInput(ResultSet row, String json) throws SQLException {
