@@ -192,7 +192,7 @@ final class Tracks {
         return Math.abs(now - since) >= WRITE_INTERVAL_MILLIS;
     }
 
-    /** Restores the alarms on the restored values without events, because the history still has those of their replay. */
+    /** Tests the restored values without events, because the history still has those of their replay. */
     private TrackedEntity onUndo(String entity, TrackedEntity rest) {
         output.storeChanged();
         unwritten.putIfAbsent(entity, context.currentSystemTimeMs());

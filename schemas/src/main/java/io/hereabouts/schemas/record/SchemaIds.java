@@ -84,7 +84,7 @@ public final class SchemaIds {
     public static final int STORED_ADMISSION = BASE + 26;
     public static final int BARRIER = BASE + 28;
     public static final int RELAYED_PUBLICATION = BASE + 31;
-    public static final int TRACKED_ENTITY = BASE + 65;
+    public static final int TRACKED_ENTITY = BASE + 66;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
     public static final int SESSION_CURSOR = BASE + 52;
     public static final int EDGE_LEASE = BASE + 35;

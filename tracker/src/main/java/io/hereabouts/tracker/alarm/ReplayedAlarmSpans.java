@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplayedAlarmSpans {
 
-    private static final ReplayedSpans<ReplayedAlarms> SPANS = new ReplayedSpans<>(
+    public static final ReplayedSpans<ReplayedAlarms> SPANS = new ReplayedSpans<>(
             ReplayedAlarms::getSince,
             ReplayedAlarms::getTime,
             ReplayedAlarms::getReplay,
@@ -97,16 +97,26 @@ public final class ReplayedAlarmSpans {
     }
 
     /** Returns the track without the spans that a message displaces. Only a tested message stores it. */
-    private AlarmTrack vacated(AlarmTrack track, long time) {
+    private AlarmTrack vacated(AlarmTrack track, Report report, long time) {
         List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
+        if (report.isResult()
+                && !spans.isEmpty()
+                && topicsAfter(spans.getLast(), report, time).isLate()) {
+            // A result has no replay id, and is never late. Its time goes back after an undo, or for an earlier file.
+            return withSpans(track, List.of());
+        }
         return SPANS.vacate(spans, time, replay) ? withSpans(track, spans) : track;
+    }
+
+    private static AlarmTopics topicsAfter(ReplayedAlarms span, Report report, long time) {
+        return new AlarmTopics(span.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
     }
 
     private void apply(Alarm alarm, MessageContent message, Values values) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
         long time = fix == null ? report.reading().time() : fix.getTime();
-        AlarmTrack track = vacated(alarms.trackOf(alarm), time);
+        AlarmTrack track = vacated(alarms.trackOf(alarm), report, time);
         int index = SPANS.indexAt(track.getReplayed(), time);
         ReplayedAlarms before = spanAt(track, index, time);
         boolean matches = alarm.rule().topic().matches(report.topic());
@@ -118,8 +128,7 @@ public final class ReplayedAlarmSpans {
         }
         Place place = alarms.where().replayedAt(alarm.rule(), time, fix);
         OpenAlarms open = alarms.openReplayed(track.getRule(), before, time, place);
-        AlarmTopics topics = new AlarmTopics(
-                before.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
+        AlarmTopics topics = topicsAfter(before, report, time);
         open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, matches ? message.payload() : null);
         boolean isTested = state != null || (matches && open.test(alarm, message, topics, /* isLatestFix= */ true));
         if (state != null) {

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.AppliedReplay;
+import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
@@ -9,17 +10,21 @@ import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
+import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
+import io.hereabouts.tracker.geofence.ReplayedTrips;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replays that have left something in the state of one entity, the most recently active one last. They tell which
  * replay has caused an event, what the history must replace, and what a {@link ReplayUndo} removes. Each keeps its own
- * values and its newest trip, so that an undo can restore the state from those that are left.
+ * values, and its newest trip and alarms, so that an undo can restore the state from the replays that are left.
  *
  * <p>An instance is a working copy that belongs to an {@link EntityTrack}. Times are epoch milliseconds. Not
  * thread-safe.
@@ -32,7 +37,7 @@ final class EntityReplays {
     /** The number of recent replays that stay even if all of their state is replaced. Each message writes them. */
     private static final int RESTORABLE_REPLAYS = 8;
 
-    /** The limit for the values and trips of the replays that are not active. */
+    /** The limit for the values, trips and alarms of the replays that are not active. */
     private static final int MAX_KEPT_BYTES = 48 << 10;
 
     /** A parked device repeats an old fix, which must not stretch the period over the days before. */
@@ -87,8 +92,8 @@ final class EntityReplays {
                 before.getHasFixes() || report.fix() != null,
                 /* reported= */ false,
                 own.payloads(),
-                List.of(),
-                before.getTripBefore()));
+                before.getOwnAlarms(),
+                before.getOwnTrip()));
     }
 
     private @Nullable AppliedReplay remove(String id) {
@@ -100,7 +105,7 @@ final class EntityReplays {
         return null;
     }
 
-    /** Saves the values and the trip of the active replay, before another replay displaces them. */
+    /** Saves the values, the trip and the alarms of the active replay, before another replay displaces them. */
     private void suspendActive(long arrival) {
         Values all = values.replayed().onTopics(topic -> !TrackerTopics.isAggregate(topic));
         if (replays.isEmpty()) {
@@ -117,14 +122,18 @@ final class EntityReplays {
         if (replays.isEmpty() && active.getOwnPayloads().isEmpty()) {
             saved.setOwnPayloads(all.payloads());
         }
-        ReplayedTrip kept = active.getTripBefore();
-        for (ReplayedTrip trip : alarms.where().replayed().toRecords()) {
-            if (trip.getReplay().equals(active.getId())
-                    && (kept == null || trip.getFix().getTime() >= kept.getFix().getTime())) {
-                kept = trip;
-            }
+        saved.setOwnTrip(ReplayedTrips.SPANS.newestOf(
+                active.getId(), alarms.where().replayed().toRecords(), active.getOwnTrip()));
+        Map<String, ReplayedAlarms> ownAlarms = new HashMap<>();
+        for (AlarmTrack track : alarms.toRecords()) {
+            ownAlarms.compute(
+                    track.getRule(),
+                    (rule, _) -> ReplayedAlarmSpans.SPANS.newestOf(
+                            active.getId(),
+                            track.getReplayed(),
+                            active.getOwnAlarms().get(rule)));
         }
-        replays.add(saved.setTripBefore(kept).build());
+        replays.add(saved.setOwnAlarms(ownAlarms).build());
         long bytes = 0;
         for (int index = replays.size() - 1; index >= 0; index--) {
             AppliedReplay replay = replays.get(index);
@@ -134,7 +143,8 @@ final class EntityReplays {
                         index,
                         AppliedReplay.newBuilder(replay)
                                 .setOwnPayloads(List.of())
-                                .setTripBefore(null)
+                                .setOwnAlarms(Map.of())
+                                .setOwnTrip(null)
                                 .build());
             }
         }
@@ -159,8 +169,8 @@ final class EntityReplays {
                 /* hasFixes= */ false,
                 /* reported= */ false,
                 List.of(),
-                List.of(),
-                /* tripBefore= */ null);
+                Map.of(),
+                /* ownTrip= */ null);
     }
 
     private boolean hasLeftState(AppliedReplay replay) {

@@ -2,19 +2,19 @@ package io.hereabouts.tracker.entity;
 
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.AppliedReplay;
-import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Values;
-import java.util.ArrayList;
+import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
+import io.hereabouts.tracker.geofence.ReplayedTrips;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes what a replay has left in the state of an entity: values, trips and alarms. The values and the position of
- * the other replays come back. An undo causes no event. Stateless.
+ * Removes what a replay has left in the state of an entity: values, trips and alarms. Those of the other replays
+ * come back. An undo causes no event. Stateless.
  */
 final class ReplayUndo {
 
@@ -30,9 +30,12 @@ final class ReplayUndo {
         TrackedEntity rest = TrackedEntity.newBuilder(state)
                 .setWritten(false)
                 .setReplayedPayloads(valuesAfter(replay, others, state))
-                .setReplayedTrips(tripsAfter(replay, others, state))
+                .setReplayedTrips(ReplayedTrips.SPANS.without(
+                        replay.getId(),
+                        state.getReplayedTrips(),
+                        others.reversed().stream().map(AppliedReplay::getOwnTrip)))
                 .setAlarmTracks(state.getAlarmTracks().stream()
-                        .map(track -> without(replay, track))
+                        .map(track -> alarmsAfter(replay, others, track))
                         .toList())
                 .setWaitingReplayedFix(isActive ? null : state.getWaitingReplayedFix())
                 .setReplays(others)
@@ -57,28 +60,13 @@ final class ReplayUndo {
         return rest.payloads();
     }
 
-    private static List<ReplayedTrip> tripsAfter(
-            AppliedReplay replay, List<AppliedReplay> others, TrackedEntity state) {
-        List<ReplayedTrip> trips = new ArrayList<>(state.getReplayedTrips());
-        trips.removeIf(trip -> trip.getReplay().equals(replay.getId()));
-        for (AppliedReplay other : others.reversed()) {
-            ReplayedTrip kept = other.getTripBefore();
-            long end =
-                    trips.isEmpty() ? Long.MIN_VALUE : trips.getLast().getFix().getTime();
-            if (kept != null && kept.getFix().getTime() > end) {
-                trips.add(ReplayedTrip.newBuilder(kept)
-                        .setSince(Math.max(kept.getSince(), end + 1))
-                        .build());
-            }
-        }
-        return trips;
-    }
-
-    private static AlarmTrack without(AppliedReplay replay, AlarmTrack track) {
+    private static AlarmTrack alarmsAfter(AppliedReplay replay, List<AppliedReplay> others, AlarmTrack track) {
         return AlarmTrack.newBuilder(track)
-                .setReplayed(track.getReplayed().stream()
-                        .filter(span -> !span.getReplay().equals(replay.getId()))
-                        .toList())
+                .setReplayed(ReplayedAlarmSpans.SPANS.without(
+                        replay.getId(),
+                        track.getReplayed(),
+                        others.reversed().stream()
+                                .map(other -> other.getOwnAlarms().get(track.getRule()))))
                 .build();
     }
 }

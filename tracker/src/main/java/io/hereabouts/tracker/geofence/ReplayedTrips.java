@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplayedTrips {
 
-    private static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
+    public static final ReplayedSpans<ReplayedTrip> SPANS = new ReplayedSpans<>(
             ReplayedTrip::getSince,
             trip -> trip.getFix().getTime(),
             ReplayedTrip::getReplay,

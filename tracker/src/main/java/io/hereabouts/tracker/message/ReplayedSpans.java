@@ -3,13 +3,16 @@ package io.hereabouts.tracker.message;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.avro.specific.SpecificRecordBase;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for a short, ascending list of the spans of event time that have been replayed. Each span holds the state
@@ -92,6 +95,34 @@ public record ReplayedSpans<S extends SpecificRecordBase>(
                     .orElseThrow();
             closeGapBefore(spans, closest);
         }
+    }
+
+    /** Returns the newest of a replay's spans in the list and of one that was kept earlier; null if there is none. */
+    public @Nullable S newestOf(String id, List<S> spans, @Nullable S kept) {
+        for (S span : spans.reversed()) {
+            if (replay.apply(span).equals(id)) {
+                return kept == null || until.applyAsLong(span) >= until.applyAsLong(kept) ? span : kept;
+            }
+        }
+        return kept;
+    }
+
+    /**
+     * Returns the spans after the undo of a replay.
+     *
+     * @param kept the {@linkplain #newestOf newest span} of each other replay, the most recently active replay first.
+     *     It comes back as far as it reaches beyond the remaining spans.
+     */
+    public List<S> without(String id, List<S> spans, Stream<@Nullable S> kept) {
+        List<S> rest = new ArrayList<>(spans);
+        rest.removeIf(span -> replay.apply(span).equals(id));
+        kept.forEachOrdered(span -> {
+            long end = rest.isEmpty() ? Long.MIN_VALUE : until.applyAsLong(rest.getLast());
+            if (span != null && until.applyAsLong(span) > end) {
+                rest.add(withSince.apply(span, Math.max(since.applyAsLong(span), end + 1)));
+            }
+        });
+        return rest;
     }
 
     private long gapBefore(List<S> spans, int index) {

@@ -31,6 +31,7 @@ class RepeatedReplaysTest {
 
     private static final String SITES =
             "collections: {sites: {geofences: {stages: [{categories: [site]}]}, distance: 50}}\n";
+    private static final String HEAVY = "alarms: {heavy: {topic: 'fleet/#', raise: 'payload.load > 5'}}";
     private static final UserPropertyNames NAMES = UserPropertyNames.DEFAULT;
     private static final long EIGHT = Instant.parse("2024-05-01T08:00:00Z").toEpochMilli();
     private static final int DAY = 24 * 60;
@@ -200,6 +201,66 @@ class RepeatedReplaysTest {
 
         assertThat(events()).isEmpty();
         assertThat(van().getAlarms()).hasSize(1);
+    }
+
+    private void replayLoads(String id, int firstMinute, int... loads) {
+        for (int i = 0; i < loads.length; i++) {
+            publish(id, firstMinute + i, tracker.message("fleet/7", "{\"load\": " + loads[i] + "}"));
+        }
+        tracker.pass(Duration.ofSeconds(2));
+    }
+
+    private List<Long> minutesOfAlarms() throws Exception {
+        return van().getAlarms().stream()
+                .map(alarm -> (alarm.getSince() - EIGHT) / 60_000)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "test: state, "})
+    void shouldRestoreTheAlarmsThatAnUndoneReplayHasReplaced(String test) throws Exception {
+        tracker.useRules("alarms: {heavy: {topic: 'fleet/#', " + test + "raise: 'payload.load > 5'}}");
+        replayLoads("a", 0, 1, 9, 8);
+        replayLoads("b", 0, 1, 1, 1);
+        replayLoads("c", 0, 9, 9, 9);
+        tracker.failOver();
+        tracker.events();
+
+        undo("c");
+        assertThat(minutesOfAlarms()).isEmpty();
+        undo("b");
+        assertThat(minutesOfAlarms()).containsExactly(1L);
+        assertThat(events()).isEmpty();
+
+        replayLoads("d", 3, 1);
+        assertThat(events()).containsExactly("d cleared 3");
+    }
+
+    @Test
+    void shouldNotRestoreAnAlarmThatTheReplacedReplayHasCleared() throws Exception {
+        tracker.useRules(HEAVY);
+        replayLoads("monday", 0, 9);
+        replayLoads("tuesday", DAY, 9, 1);
+        replayLoads("wrong", DAY, 9, 9);
+
+        undo("wrong");
+
+        assertThat(minutesOfAlarms()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 1", "1, 9"})
+    void shouldLeaveTheLiveAlarmsAsTheyAre(int live, int replayed) throws Exception {
+        tracker.useRules(HEAVY);
+        tracker.publish("van/7", tracker.message("fleet/7", "{\"load\": " + live + "}"));
+        EntityState before = van();
+        replayLoads("a", 0, live, replayed);
+        tracker.events();
+
+        undo("a");
+
+        assertThat(van()).isEqualTo(before);
+        assertThat(events()).isEmpty();
     }
 
     @Test
