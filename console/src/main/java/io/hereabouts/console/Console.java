@@ -98,9 +98,10 @@ public final class Console implements AutoCloseable, HealthCheck {
                         .addTo(routes);
                 new OgcApi(indexed, state).addTo(routes);
                 new OverviewApi(state, past).addTo(routes);
-                new HistoryApi(history, state, world, config.descriptors(), downloads).addTo(routes);
+                OperationsApi operations = started.add(new OperationsApi(config, world, positions));
+                new HistoryApi(history, state, world, config.descriptors(), downloads, operations::edges).addTo(routes);
 
-                started.add(new OperationsApi(config, world, positions)).addTo(routes);
+                operations.addTo(routes);
                 started.add(new RoutersApi(config)).addTo(routes);
 
                 started.add(new RulesApi(config, world)).addTo(routes);

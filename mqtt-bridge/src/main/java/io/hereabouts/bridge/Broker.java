@@ -177,7 +177,7 @@ public final class Broker {
                 clients,
                 devices.unrecognized(),
                 devices.problems(),
-                new RetainedRoutes(retained, publishing, loop.clock()),
+                new RetainedRoutes(retained, publishing, config.names(), loop.clock()),
                 fieldEdges);
     }
 

@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.edgeapi.Edges;
 import io.hereabouts.history.HistoryCorrections;
 import io.hereabouts.history.HistoryCorrections.ListedReplay;
 import io.hereabouts.history.HistoryException;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,12 +49,14 @@ final class CorrectionsApi {
     private final HistoryCorrections corrections;
     private final LatestState state;
     private final Selections selections;
+    private final Function<Request, Edges> edges;
     private final Audit audit = new Audit(Clock.systemUTC());
 
     /** Allows one change at a time, because each opens its own Kafka clients. */
     private final Shares changes = new Shares("requests to undo a replay or to erase history", 1, WAIT);
 
-    CorrectionsApi(HistoryQueries history, LatestState state, Selections selections) {
+    CorrectionsApi(HistoryQueries history, LatestState state, Selections selections, Function<Request, Edges> edges) {
+        this.edges = edges;
         this.history = history;
         this.corrections = history.corrections();
         this.state = state;
@@ -125,7 +129,15 @@ final class CorrectionsApi {
             return answer.put("done", false);
         }
         audit.correcting(request.caller().owner(), request.http().ip(), "undo " + id);
-        return finish(answer, List.of(CorrectionRequest.undo(UUID.randomUUID().toString(), id)));
+        finish(answer, List.of(CorrectionRequest.undo(UUID.randomUUID().toString(), id)));
+        try {
+            var _ = edges.apply(request).clearRetainedOfReplay(id);
+        } catch (HttpStatusException e) {
+            answer.putArray("warnings")
+                    .add("if the mapping has 'retain: true', clear the retained messages of the replay yourself,"
+                            + " because no edge has done so: " + e.getMessage());
+        }
+        return answer;
     }
 
     private boolean isKnown(String id) throws HistoryException {

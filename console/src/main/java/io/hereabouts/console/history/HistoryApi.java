@@ -4,6 +4,7 @@ import io.hereabouts.console.export.FileAnswers;
 import io.hereabouts.console.http.Request;
 import io.hereabouts.console.http.Routes;
 import io.hereabouts.console.state.LatestState;
+import io.hereabouts.edgeapi.Edges;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.HistoryException;
 import io.hereabouts.history.HistoryQueries;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +67,8 @@ public final class HistoryApi {
             LatestState state,
             WorldModel world,
             DescriptorLimits limits,
-            FileAnswers downloads) {
+            FileAnswers downloads,
+            Function<Request, Edges> edges) {
         this.downloads = downloads;
         this.history = history;
         DisplayNames names = new DisplayNames(world);
@@ -75,7 +78,7 @@ public final class HistoryApi {
         this.messages = new MessageEndpoints(selections, coverages, misspellings, names);
         this.series = new SeriesEndpoint(selections, coverages, misspellings, names);
         this.days = new DailySheet(state, selections, coverages, misspellings, names);
-        this.corrections = new CorrectionsApi(history, state, selections);
+        this.corrections = new CorrectionsApi(history, state, selections, edges);
         this.events = new EventEndpoints(state, world, selections, names);
     }
 

@@ -118,7 +118,8 @@ public final class OperationsApi implements AutoCloseable {
         new DevicesApi(this::edges, Clock.systemUTC()).addTo(routes);
     }
 
-    private Edges edges(Request request) {
+    /** Returns the running edges, which are called with the credentials of a request. */
+    public Edges edges(Request request) {
         return new Edges(edges, request.authorization());
     }
 

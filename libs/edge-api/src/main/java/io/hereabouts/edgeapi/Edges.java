@@ -203,6 +203,11 @@ public final class Edges {
         return clearRetained(new HashMap<>(Map.of("filter", filter, "without-entity", "true")));
     }
 
+    /** Clears the messages that have the id of a replay, and returns their number. */
+    public long clearRetainedOfReplay(String replay) {
+        return clearRetained(new HashMap<>(Map.of("replay", replay)));
+    }
+
     private long clearRetained(Map<String, String> query) {
         long cleared = 0;
         String next = "";

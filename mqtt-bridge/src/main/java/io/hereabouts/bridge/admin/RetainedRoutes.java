@@ -19,6 +19,8 @@ import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
@@ -50,9 +52,12 @@ public final class RetainedRoutes {
 
     private final RetainedCatalog retained;
     private final Publishing publishing;
+    private final UserPropertyNames names;
     private final InstantSource clock;
 
-    public RetainedRoutes(RetainedCatalog retained, Publishing publishing, InstantSource clock) {
+    public RetainedRoutes(
+            RetainedCatalog retained, Publishing publishing, UserPropertyNames names, InstantSource clock) {
+        this.names = names;
         this.retained = retained;
         this.publishing = publishing;
         this.clock = clock;
@@ -69,10 +74,14 @@ public final class RetainedRoutes {
         return new RetainedInfo.Listing(page.items(), page.next());
     }
 
-    /** Clears one page of messages. */
+    /** Clears one page of messages. With {@code replay}, these are the messages that have this {@link ReplayId}. */
     RetainedInfo.Cleared clear(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
-        TopicFilter filter = filter(query);
+        String replay = query.get("replay");
+        if (replay != null && !ReplayId.isValid(replay)) {
+            throw new HttpStatusException(400, "replay: expected the id of a replay, such as readings-5f3a9c01");
+        }
+        TopicFilter filter = replay == null || query.containsKey("filter") ? filter(query) : TopicFilter.parse("#");
         try {
             publishing.checkAvailable(1);
         } catch (RefusedException e) {
@@ -82,13 +91,15 @@ public final class RetainedRoutes {
         var paging = new Paging(new Paging.Cursor(Paging.parse(query).after().key(), 0), Paging.MAX_LIMIT);
         boolean withoutEntity = query.containsKey("without-entity");
         var candidates = retained.from(first(paging))
-                .filter(message -> !withoutEntity || message.key().entityId().isEmpty());
+                .filter(message -> !withoutEntity || message.key().entityId().isEmpty())
+                .filter(message -> replay == null || replay.equals(ReplayId.of(message.publication(), names)));
         Paging.Page<RetainedKey> page = page(candidates, filter, entity(query), paging, RetainedMessage::key);
         AUDIT.warn(
-                "clearing retained messages={} filter={} entity={} by user={}",
+                "clearing retained messages={} filter={} entity={}{} by user={}",
                 page.items().size(),
                 Audit.quoted(filter.value()),
                 Audit.quoted(entity(query)),
+                replay == null ? "" : " replay=" + replay,
                 Audit.quoted(caller.user().orElse("")));
         Futures.await(publishing.clearing().clear(page.items(), clock.millis()), TIMEOUT, "clear retained messages");
         return new RetainedInfo.Cleared(page.items().size(), page.next());

@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Sets;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.runtime.ops.OpsEndpoint;
+import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.data.PublishedData;
@@ -53,8 +56,8 @@ final class CorrectedReplayIT {
             alarms: {typo: {topic: 'sensors/#', raise: 'payload.q_kfz_mq_hr > 90000'}}
             """;
 
-    private final Map<String, String> settings =
-            new HashMap<>(Map.of("kafka.port", "0", "mqtt.port", "0", "console.port", "0", "topics.partitions", "2"));
+    private final Map<String, String> settings = new HashMap<>(Map.of(
+            "kafka.port", "0", "mqtt.port", "0", "http.port", "0", "console.port", "0", "topics.partitions", "2"));
     private int consolePort;
 
     @TempDir
@@ -98,6 +101,13 @@ final class CorrectedReplayIT {
             sensor.publish("sensors/TE001/traffic", AT_LEAST_ONCE, now, "entity", "TE001");
             await().atMost(Duration.ofMinutes(1)).until(() -> raised() == 1 && table().size() == 1);
             live = table().getFirst();
+            sensor.publishAsync(Mqtt5Publish.builder()
+                            .topic("signs/1")
+                            .qos(AT_LEAST_ONCE)
+                            .retain(true)
+                            .payload("on".getBytes(UTF_8))
+                            .build())
+                    .join();
 
             String kafka = "--kafka=" + stack.kafkaServers();
             first = replay("wrong.csv", wrong, kafka);
@@ -118,13 +128,23 @@ final class CorrectedReplayIT {
                 "world.postgis.url", database.url(),
                 "world.postgis.user", database.user(),
                 "world.postgis.password", database.password()));
-        try (EmbeddedStack _ = launch()) {
+        try (OpsEndpoint endpoint = OpsEndpoint.open(
+                        Settings.opsAddress(Settings.load(Optional.empty(), settings, Map.of())),
+                        new ProcessHealth(List.of()));
+                EmbeddedStack stack = launch()) {
+            stack.serve(endpoint);
             assertTable(correct, live);
             assertThat(run("history undo " + second).err()).contains("needs --yes");
             assertThat(history("undo --dry-run " + second)).contains("would undo", "come back");
             assertTable(correct, live);
 
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> assertThat(retained()).contains("signs/1").hasSizeGreaterThan(1));
+
             history("undo --yes " + second);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(retained()).containsExactly("signs/1"));
             awaitTable(wrong, live);
             assertThat(raised()).isGreaterThan(1);
 
@@ -180,8 +200,11 @@ final class CorrectedReplayIT {
     /** Replays lines, and returns the id that the command prints. */
     private String replay(String name, List<String> lines, String destination) throws Exception {
         Path file = Files.write(directory.resolve(name), lines);
-        CommandResult result =
-                CommandResult.of(new String[] {"replay", file.toString(), "--mapping", MAPPING, "--json", destination});
+        Path mapping = Files.writeString(
+                directory.resolve("mapping.json"),
+                Files.readString(Path.of(MAPPING)).replaceFirst("\\{", "{\"retain\": true,"));
+        CommandResult result = CommandResult.of(
+                new String[] {"replay", file.toString(), "--mapping", mapping.toString(), "--json", destination});
         assertThat(result.code()).as(result.err()).isZero();
         return new ObjectMapper().readTree(result.out()).path("id").asText();
     }
@@ -253,6 +276,10 @@ final class CorrectedReplayIT {
                 .lines()
                 .filter(line -> line.contains("raised"))
                 .count();
+    }
+
+    private List<String> retained() throws Exception {
+        return get("retained?filter=%23&limit=1000").path("messages").findValuesAsText("topic");
     }
 
     private List<String> replays() throws Exception {
