@@ -3,6 +3,7 @@ package io.hereabouts.cli.replay;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.connectors.replay.ReplayReport;
 import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
@@ -63,7 +64,8 @@ final class DryRun implements PublicationSink {
         for (Message message : first) {
             Point at = message.location;
             out.println(message.topic + " entity=" + message.entity + " time=" + message.time
-                    + (at == null ? "" : " location=" + at.lon + "," + at.lat) + " " + message.payload);
+                    + (at == null ? "" : " location=" + Decimals.rounded(at.lon) + "," + Decimals.rounded(at.lat)) + " "
+                    + message.payload);
         }
         out.println("dry run, nothing was published: messages " + report.sent() + ", entities " + entities.size()
                 + (entities.size() == MAX_ENTITIES ? " or more" : "") + ", bad " + report.bad()

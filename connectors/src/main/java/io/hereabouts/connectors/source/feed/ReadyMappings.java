@@ -5,6 +5,7 @@ import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.FeedListing.UnusableException;
 import io.hereabouts.connectors.replay.RowMapping;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.model.text.Excerpt;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.device.Metadata;
@@ -78,8 +79,8 @@ final class ReadyMappings {
         return item.key().topic() + " entity=" + item.key().entity()
                 + (at == null
                         ? ""
-                        : " location=" + at.location().lon() + ","
-                                + at.location().lat())
+                        : " location=" + Decimals.rounded(at.location().lon()) + ","
+                                + Decimals.rounded(at.location().lat()))
                 + (read.time().isEmpty()
                         ? ""
                         : " time=" + Timestamps.format(read.time().getAsLong()))

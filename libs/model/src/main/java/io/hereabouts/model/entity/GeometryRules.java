@@ -2,6 +2,7 @@ package io.hereabouts.model.entity;
 
 import io.hereabouts.model.cost.NodingCost;
 import io.hereabouts.model.cost.WorkBudget;
+import io.hereabouts.model.text.Decimals;
 import java.util.Arrays;
 import java.util.Optional;
 import org.locationtech.jts.geom.Coordinate;
@@ -133,7 +134,7 @@ public final class GeometryRules {
 
     private static String describe(TopologyValidationError error) {
         Coordinate at = error.getCoordinate();
-        return error.getMessage() + (at == null ? "" : " at " + at.x + " " + at.y);
+        return error.getMessage() + (at == null ? "" : " at " + Decimals.rounded(at.x) + " " + Decimals.rounded(at.y));
     }
 
     /**

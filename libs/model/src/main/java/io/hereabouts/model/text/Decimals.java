@@ -1,12 +1,15 @@
 package io.hereabouts.model.text;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 
 /**
  * Parses decimal numbers from untrusted text, and formats them. Unlike {@link Double#parseDouble}, this class rejects
  * Java-specific forms such as {@code 13d}, {@code 0x1p3} and {@code NaN}. Stateless.
  */
 public final class Decimals {
+
+    private static final MathContext DISPLAYED = new MathContext(12);
 
     private Decimals() {}
 
@@ -61,6 +64,16 @@ public final class Decimals {
         String stripped = text.strip();
         double number = isDecimal(stripped) ? Double.parseDouble(stripped) : Double.NaN;
         return Double.isFinite(number) ? number : Double.NaN;
+    }
+
+    /**
+     * Rounds a computed number for a message, so that 30.270000000000003 appears as 30.27. It keeps 12 significant
+     * digits, which locate a position in degrees to a millimeter. NaN and the infinities stay as they are.
+     */
+    public static double rounded(double number) {
+        return Double.isFinite(number)
+                ? BigDecimal.valueOf(number).round(DISPLAYED).doubleValue()
+                : number;
     }
 
     /** Formats a finite number without an exponent or trailing zeros, such as {@code 20} for 20.0. */

@@ -56,6 +56,13 @@ class GeometryRulesTest {
     }
 
     @Test
+    void shouldReportAComputedPositionWithoutItsRoundingError() {
+        String bow = "POLYGON ((-97.75 30.26, -97.73 30.28, -97.73 30.26, -97.75 30.28, -97.75 30.26))";
+
+        assertThat(GeometryRules.problem(geometry(bow))).contains("Self-intersection at -97.74 30.27");
+    }
+
+    @Test
     void shouldRefuseCoordinatesThatAreNotFinite() {
         GeometryFactory factory = new GeometryFactory();
         assertThat(GeometryRules.problem(factory.createPoint(new Coordinate(Double.NaN, 1))))

@@ -105,9 +105,9 @@ public record Preview(
     }
 
     private static String describe(Location at) {
-        return Decimals.format(Math.abs(at.lat()))
+        return Decimals.format(Decimals.rounded(Math.abs(at.lat())))
                 + (at.lat() < 0 ? "° S, " : "° N, ")
-                + Decimals.format(Math.abs(at.lon()))
+                + Decimals.format(Decimals.rounded(Math.abs(at.lon())))
                 + (at.lon() < 0 ? "° W" : "° E");
     }
 }

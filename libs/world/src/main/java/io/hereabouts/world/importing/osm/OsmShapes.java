@@ -2,6 +2,7 @@ package io.hereabouts.world.importing.osm;
 
 import io.hereabouts.model.cost.NodingCost;
 import io.hereabouts.model.cost.TooComplexException;
+import io.hereabouts.model.text.Decimals;
 import io.hereabouts.world.importing.RawFeature;
 import io.hereabouts.world.importing.RawFeature.Kind;
 import io.hereabouts.world.importing.Shape;
@@ -129,7 +130,9 @@ final class OsmShapes {
             Coordinate at = area.crossing();
             RawFeature.Problem problem = at == null
                     ? null
-                    : new RawFeature.Problem(Kind.REPAIRED, "Self-intersection at " + at.x + " " + at.y);
+                    : new RawFeature.Problem(
+                            Kind.REPAIRED,
+                            "Self-intersection at " + Decimals.rounded(at.x) + " " + Decimals.rounded(at.y));
             return new RawFeature(position, name, tags, area.polygons(), problem);
         } catch (IllegalArgumentException e) {
             return RawFeature.without(Kind.BAD, position, name, tags, String.valueOf(e.getMessage()));
