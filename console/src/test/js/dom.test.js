@@ -10,6 +10,21 @@ const MARKUP = '<img src=x onerror=alert(1)>';
 const texts = (parent, selector) => [...parent.querySelectorAll(selector)].map((each) => each.textContent);
 
 describe('dom.js', () => {
+    it('should show numbers without their rounding errors, but with all other digits', () => {
+        const values = {
+            lat: 30.270000000000003,
+            at: [-97.74, 30.270000000000003],
+            fine: 13.4293684123,
+            id: 2 ** 53 - 1,
+        };
+        assert.deepEqual(texts(pairs(Object.entries(values)), 'dd'), [
+            '30.27',
+            '[-97.74,30.27]',
+            '13.4293684123',
+            '9007199254740991',
+        ]);
+    });
+
     it('should create an element with classes, properties and the children that are present', () => {
         const button = h('button.a.b', { title: 'Send' }, 'one', [null, ['two']], false, undefined);
         assert.equal(button.outerHTML, '<button class="a b" title="Send">onetwo</button>');

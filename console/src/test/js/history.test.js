@@ -11,7 +11,8 @@ const { fetchLength, fetchTrack, indexAt, linesOf } = await import('#page/histor
 const { formatRange, parseRange, rangeAround, rangePicker, shifted } = await import('#page/history/range.js');
 const { filterFor, recordingNotices, withStoredRules } = await import('#page/history/recording.js');
 const { book } = await import('#page/rules/rulebook.js');
-const { askForSeries, columnsOf, measuresOf, narrowed, stairsOf, totalOf } = await import('#page/history/series.js');
+const { askForSeries, columnsOf, measuresOf, narrowed, stairsOf, totalOf, valueLabel } =
+    await import('#page/history/series.js');
 const { duration, shortClock, tickLabel } = await import('#page/common/time.js');
 const { loadVisits } = await import('#page/history/visits.js');
 
@@ -243,6 +244,15 @@ describe('the times of the history', () => {
             ticks.map((tick) => tickLabel(tick, ticks)),
             ['21 Mar', '06:00'],
         );
+    });
+
+    it('should repeat no label of a chart that is short or flat, or that spans years', () => {
+        const labels = (ticks) => ticks.map((tick) => tickLabel(tick, ticks));
+        const halves = [-500, 0, 500, 1000].map((millis) => at('08:00:01') + millis);
+        assert.deepEqual(labels(halves), [null, '08:00:01', null, '08:00:02']);
+        assert.deepEqual(labels([2017, 2018].map((year) => +new Date(year, 0))), ['2017', '2018']);
+        const values = [1.0001, 1.0002, 12_345, 12_346, 0.1 + 0.2, 2e6];
+        assert.deepEqual(values.map(valueLabel), ['1.0001', '1.0002', '12.345K', '12.346K', '0.3', '2M']);
     });
 
     it('should show a replayed event with its date and its clock time', () => {

@@ -5,13 +5,14 @@ import { setImmediate } from 'node:timers/promises';
 import { forgetButton } from '#page/card/forget.js';
 import { standingMessages } from '#page/card/standing.js';
 import { session, settled } from '#page/common/api.js';
+import { logIn } from '#page/login.js';
 import { WebhookTests } from '#page/rules/webhooktests.js';
 import { Upload } from '#page/world/upload.js';
 
 Object.assign(session, { permissions: { administer: true } });
 
 /**
- * Lets `fetch` answer with the JSON that `answer` returns for a text such as `GET world`, and never if that is
+ * Lets `fetch` answer with the Response or the JSON that `answer` returns for a text such as `GET world`, and never if that is
  * undefined. Returns a function that lets some seconds pass.
  */
 function serve(test, answer) {
@@ -23,7 +24,7 @@ function serve(test, answer) {
     });
     test.mock.method(globalThis, 'fetch', async (url, { method, signal }) => {
         const json = answer(`${method} ${url.slice('api/'.length)}`);
-        if (json !== undefined) return Response.json(json);
+        if (json !== undefined) return json instanceof Response ? json : Response.json(json);
         return new Promise((_, reject) => signal?.addEventListener('abort', reject));
     });
     return async (seconds) => {
@@ -115,5 +116,36 @@ describe('a request that hangs', () => {
         progress.busy = false;
         await pass(70);
         assert.match(`${preview.error}`, /does not answer/);
+    });
+});
+
+describe('the login form', () => {
+    /** Submits the form to a console that answers with these statuses, and returns those that it has not used. */
+    async function submit(test, statuses) {
+        Object.assign(globalThis, { window: {}, top: null, FormData: document.defaultView.FormData });
+        document.body.innerHTML = '<form id="login"><input name="user"><p id="login-error"></p></form>';
+        const pass = serve(test, (request) => {
+            const status = request === 'POST session' ? statuses.shift() : 200;
+            return Response.json({ error: `status ${status}` }, { status });
+        });
+        logIn();
+        document.querySelector('form').requestSubmit();
+        await pass(100);
+        return statuses;
+    }
+
+    it('should try again while the console has too many logins at once', async (test) => {
+        assert.deepEqual(await submit(test, [503, 503, 200, 200]), [200]);
+        assert.match(document.body.textContent, /^Your password is right/);
+    });
+
+    it('should give up if the console stays busy', async (test) => {
+        assert.deepEqual(await submit(test, Array(11).fill(503)), [503]);
+        assert.equal(document.body.textContent, 'status 503');
+    });
+
+    it('should not try again after too many wrong passwords', async (test) => {
+        assert.deepEqual(await submit(test, [429, 200]), [200]);
+        assert.equal(document.body.textContent, 'status 429');
     });
 });

@@ -1,6 +1,6 @@
 // Logs the user in and out, and in again if the login ends while an editor has unsaved input.
 
-import { get, login, post, request, session, settled } from './common/api.js';
+import { get, latest, login, post, request, session, settled, statusOf } from './common/api.js';
 import { mayDiscard, sheet } from './common/dialogs.js';
 import { $, button, fill, findAll, h, valuesOf } from './common/dom.js';
 import { loginEnded } from './common/signals.js';
@@ -10,9 +10,30 @@ import { abandonUnsaved, hasUnsaved } from './common/unsaved.js';
 /** @import { Session } from '#api' */
 
 const LOGOUT_MILLIS = 10_000;
+const MAX_ATTEMPTS = 10;
 
 /** `isLeaving` is true during a logout or a reload, and `isAsking` while the dialog for a new login is open. */
 const page = { isLeaving: false, isAsking: false };
+
+/**
+ * Sends the credentials, and sends them again while the console answers that it has too many logins to check. It does
+ * not repeat a login that was refused after too many wrong passwords, which has the status 429.
+ *
+ * @param {{user: string, password: string}} credentials
+ * @param {AbortSignal} signal
+ */
+async function send(credentials, signal) {
+    for (let attempt = 1; ; attempt++) {
+        try {
+            return await post('session', credentials, signal);
+        } catch (error) {
+            if (statusOf(error) !== 503 || attempt === MAX_ATTEMPTS) throw error;
+        }
+        fill($('login-error'), 'The console is busy. Trying again…');
+        // The pauses vary, so that the users who were refused together do not return together.
+        await new Promise((resolve) => setTimeout(resolve, 1000 + 2000 * Math.random()));
+    }
+}
 
 /**
  * Shows the login form.
@@ -21,12 +42,17 @@ const page = { isLeaving: false, isAsking: false };
  */
 function showForm(done) {
     $('login').hidden = false;
+    const submit = latest(
+        0,
+        async (signal) => {
+            const { user, password } = valuesOf($('login'));
+            await done(await send({ user, password }, signal));
+        },
+        (error) => fill($('login-error'), error.message),
+    );
     $('login').onsubmit = (event) => {
         event.preventDefault();
-        const { user, password } = valuesOf($('login'));
-        post('session', { user, password })
-            .then(done)
-            .catch((error) => fill($('login-error'), error.message));
+        submit();
     };
 }
 

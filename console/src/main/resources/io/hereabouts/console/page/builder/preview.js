@@ -1,13 +1,14 @@
 // Checks the subscription in the page's state on the server. It shows the selected entities on the map, and their
 // numbers and any error in the form.
 
-import { ApiError, latest, post, session, settled } from '../common/api.js';
+import { ApiError, latest, NoAnswer, post, session, settled } from '../common/api.js';
 import { chartNeighborhood } from './buildhistory.js';
 import { $, fill, findAll } from '../common/dom.js';
 import { firstOpenStage, stagesOf } from './draft.js';
 import { mark } from './editor.js';
 import { isPaste, nearest } from './jsontext.js';
 import { fit, geoJson, map, overlay } from '../map/map.js';
+import { outdated } from '../common/outdated.js';
 import { worldChanged } from '../common/signals.js';
 import { state, subscription, userProperties } from '../common/state.js';
 import { stageColour } from '../map/styles.js';
@@ -44,6 +45,10 @@ export function report(error) {
     const path = error instanceof ApiError ? error.path || (error.field ? `$.${error.field}` : '$') : '$';
     const paths = slots.map((slot) => required(slot.dataset.path));
     const slot = slots[paths.indexOf(nearest(path, paths))];
+    if (error instanceof NoAnswer) {
+        mark(null);
+        return fill(slot ?? $('json-error'), outdated('Cannot check the subscription.', error, evaluate));
+    }
     if (slot) fill(slot, error.message.replace(`${path}: `, ''));
     mark({ message: error.message, path });
 }

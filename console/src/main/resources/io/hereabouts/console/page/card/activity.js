@@ -5,13 +5,14 @@ import { loadMembers, memberList } from './aggregates.js';
 import { AlarmCauses } from './alarms.js';
 import { entityPath, get, session, settled, statusOf } from '../common/api.js';
 import { h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
 import { stateOf } from './latest.js';
 import { testedBy } from '../rules/rulebook.js';
 import { aggregateOf, flatten, readingsOf } from '../common/readings.js';
 import { thingsInView } from '../map/things.js';
 import { age, atParameter, clock, clockOfField, moment, shownTime, zonedClock } from '../common/time.js';
-import { messageOf, number } from '../common/values.js';
+import { number, textOf } from '../common/values.js';
 
 /** @import { Entity, StateFeature, TrackerEvent } from '#api' */
 /** @import { Child } from '#elements' */
@@ -119,7 +120,7 @@ function occupants(site, answer, open) {
 function fieldValue(path, value, isResult) {
     const time = clockOfField(path, value);
     if (time) return h('span', { title: `${value}` }, time);
-    return h('span', isResult && typeof value === 'number' ? number(value) : `${value}`);
+    return h('span', isResult && typeof value === 'number' ? number(value) : textOf(value));
 }
 
 /**
@@ -237,7 +238,7 @@ export class Activity {
         } catch (error) {
             if (time !== shownTime) return null;
             if (time != null) patch(this.#bottom);
-            patch(this.#warning, `This card is not up to date. ${messageOf(error)}`);
+            patch(this.#warning, outdated('This card is not up to date.', error));
             patch(this.#top, this.#status());
             return null;
         } finally {
@@ -269,7 +270,7 @@ export class Activity {
         patch(
             this.eventList,
             this.#events.length > 0 && [h('h3', 'Recent events'), h('div.list', this.#events.map(row))],
-            error && h('p.warning', `Cannot read the events: ${error.message}`),
+            error && h('p.warning', outdated('The events are not up to date.', error)),
         );
     }
 

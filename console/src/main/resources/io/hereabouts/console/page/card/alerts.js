@@ -3,6 +3,7 @@
 import { addAggregate } from './aggregates.js';
 import { session } from '../common/api.js';
 import { fill, h, help, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { book, deliveryOf, isEditable, loadRules, problemsOf } from '../rules/rulebook.js';
 import { editRule } from '../rules/ruledialog.js';
 import { formOf, FORMS } from '../rules/ruleforms.js';
@@ -74,7 +75,10 @@ export function alertsOf(site) {
         );
     };
     render();
-    loadRules().catch((error) => fill(list, h('p.warning', `The alerts cannot be shown. ${error.message}`)));
+    const load = () => {
+        loadRules().catch((error) => fill(list, h('p.warning', outdated('The alerts cannot be shown.', error, load))));
+    };
+    load();
     return { buttons, list };
 }
 

@@ -152,7 +152,10 @@ async function load(range, signal) {
         open: opener(range),
         seek: track.element.hidden || !session.permissions.readState ? undefined : goTo,
     };
-    const visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
+    let visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
+    // Without read-world, only its visits tell a place from a vehicle that has no fix in this period.
+    if (isVehicle && !session.permissions.readWorld && fixes.length + visited.visits.length === 0)
+        visited = await loadVisits('geofence', id, range, actions, signal);
     signal.throwIfAborted();
     patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);
 

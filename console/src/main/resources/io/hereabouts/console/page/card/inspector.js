@@ -7,6 +7,7 @@ import { getEntity, latest, NoAnswer, pollShown, RETRY_MILLIS, session, settled,
 import { showHistory } from './cardhistory.js';
 import { choices, choose } from '../map/choices.js';
 import { $, closer, fill, focused, h, pairs, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { editButton } from '../world/drawing.js';
 import { followButton, follower } from './follow.js';
 import { forgetButton } from './forget.js';
@@ -216,7 +217,7 @@ async function renderWithRetries(signal, chosen) {
         if (!error) return;
         if ((statusOf(error) ?? 500) < 500) throw error;
         announce();
-        patch(failure, `${error.message} Trying again…`);
+        patch(failure, outdated('Cannot load this card.', error), ' Trying again…');
         await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
     }
 }

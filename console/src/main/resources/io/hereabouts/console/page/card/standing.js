@@ -2,6 +2,7 @@
 
 import { get, latest, queryString, session } from '../common/api.js';
 import { fill, h } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { until } from '../common/standing.js';
 import { now } from '../common/time.js';
 import { Writer } from '../common/writes.js';
@@ -37,7 +38,8 @@ export function standingHere(drawn, listed) {
 export function standingMessages(place) {
     const element = h('div.stack.standing');
     /** @param {Error} error */
-    const failed = (error) => fill(element, h('p.error', `Cannot list standing messages: ${error.message}`));
+    const failed = (error) =>
+        fill(element, h('p.error', outdated('Cannot list the standing messages.', error, loadOnce)));
 
     const writer = new Writer();
 
@@ -74,6 +76,7 @@ export function standingMessages(place) {
     );
     /** @param {(message: Message) => boolean} isSent */
     const reload = (isSent, attempts = ATTEMPTS) => session.permissions.administer && load(isSent, attempts);
-    reload(() => true, 1);
+    const loadOnce = () => reload(() => true, 1);
+    loadOnce();
     return { element, reload };
 }

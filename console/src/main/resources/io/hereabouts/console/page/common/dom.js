@@ -1,7 +1,7 @@
 // Functions that build DOM elements. Strings become text nodes and are never parsed as HTML, so data from devices
 // cannot inject markup.
 
-import { isPlainObject, number, required } from './values.js';
+import { isPlainObject, number, required, textOf } from './values.js';
 
 /** @import { Child, ElementOf, ElementWithId, Properties } from '#elements' */
 
@@ -161,10 +161,7 @@ export const pairs = (entries) =>
         'dl.pairs',
         entries
             .filter(([, value]) => value != null)
-            .map(([name, value]) => [
-                h('dt', String(name)),
-                h('dd', typeof value === 'object' ? JSON.stringify(value) : String(value)),
-            ]),
+            .map(([name, value]) => [h('dt', String(name)), h('dd', textOf(value))]),
     );
 
 /** @param {Record<string, number | null | undefined>} values */

@@ -5,7 +5,7 @@
 import { mapValuesOf } from './fields.js';
 import { timeShown } from './signals.js';
 import { now, shownTime } from './time.js';
-import { required } from './values.js';
+import { required, textOf } from './values.js';
 
 /** @import { Payload } from '#api' */
 /** @import { MapValue } from './fields.js' */
@@ -77,7 +77,7 @@ export function flatten(value, path) {
     if (!isNested(value)) return [[path ?? 'value', value]];
     // An array of plain values, such as a pair of coordinates, is kept as one field, because it reads best on one line.
     const hasParts = Object.values(value).some(Array.isArray(value) ? isNested : () => true);
-    if (!hasParts) return [[path ?? 'value', JSON.stringify(value)]];
+    if (!hasParts) return [[path ?? 'value', textOf(value)]];
     return Object.entries(value).flatMap(([name, part]) => flatten(part, path == null ? name : `${path}.${name}`));
 }
 

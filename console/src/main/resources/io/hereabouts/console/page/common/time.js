@@ -134,14 +134,18 @@ export function shortClock(time, { from, to }) {
 }
 
 /**
- * Formats one of the ticks of a time axis. Midnight is shown as its date.
+ * Formats one of the ticks of a time axis. Midnight is shown as its date, and New Year as its year. A tick between two
+ * seconds gets no label, because it would repeat that of its neighbor.
  *
  * @param {number} time
  * @param {number[]} ticks
  */
 export function tickLabel(time, ticks) {
+    if (time % 1000) return null;
     if (ticks.some((tick) => tick % 60_000)) return CLOCK.format(time);
-    return (MINUTE.format(time) === '00:00' ? DAY_OF_YEAR : MINUTE).format(time);
+    if (MINUTE.format(time) !== '00:00') return MINUTE.format(time);
+    const date = new Date(time);
+    return date.getMonth() === 0 && date.getDate() === 1 ? String(date.getFullYear()) : DAY_OF_YEAR.format(time);
 }
 
 /**

@@ -5,7 +5,7 @@
 import { documentOf } from '../common/api.js';
 import { fill, h, patch } from '../common/dom.js';
 import { downloadButton } from './download.js';
-import { askForSeries, columnsOf, narrowed, seriesRequest, stairsOf, totalOf } from './series.js';
+import { askForSeries, columnsOf, narrowed, seriesRequest, stairsOf, totalOf, valueLabel } from './series.js';
 import { state } from '../common/state.js';
 import { colour, faded, scheme } from '../map/styles.js';
 import { duration, now, shortClock, tickLabel } from '../common/time.js';
@@ -23,7 +23,24 @@ const KINDS = {
     level: 'A value that holds until the next one, such as whether a bay is occupied',
     counter: 'A total that grows, such as the reading of a meter',
 };
-const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });
+
+/**
+ * Returns the width in pixels that the axis of values needs.
+ *
+ * @param {uPlot} _
+ * @param {string[] | null} labels
+ */
+const widthOf = (_, labels) => Math.max(40, ...(labels ?? []).map((label) => 8 + 6.5 * label.length));
+
+/**
+ * Returns the ends of the time axis, which has at least two whole seconds to label.
+ *
+ * @type {uPlot.Range.Function}
+ */
+function timeRange(_, min, max) {
+    const margin = max - min <= 1 ? 60_000 : max - min < 2000 ? 1000 : 0;
+    return [min - margin, max + margin];
+}
 
 /**
  * @param {uPlot.Axis} options
@@ -60,13 +77,13 @@ function createPlot(parent, pointed) {
             width: 280,
             height: HEIGHT,
             ms: 1,
-            padding: [8, 18, 0, 0],
+            padding: [8, 24, 0, 0],
             legend: { show: false },
             cursor: { y: false, points: { show: false }, drag: { x: false } },
-            scales: { x: { range: (_, min, max) => (max - min > 1 ? [min, max] : [min - 60_000, min + 60_000]) } },
+            scales: { x: { range: timeRange } },
             axes: [
                 axis({ size: 20, space: 56, values: (_, ticks) => ticks.map((tick) => tickLabel(tick, ticks)) }),
-                axis({ size: 40, space: 24, values: (_, ticks) => ticks.map(COMPACT.format) }),
+                axis({ size: widthOf, space: 24, values: (_, ticks) => ticks.map(valueLabel) }),
             ],
             series: [
                 {},

@@ -1,8 +1,9 @@
 // The frame that the history of a card and the history of a neighborhood share: the time range, the notices about
 // recording, and the requests that keep the content up to date.
 
-import { latest, session } from '../common/api.js';
+import { latest, NoAnswer, RETRY_MILLIS, session } from '../common/api.js';
 import { button, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { formatRange, parseRange, rangeAround, rangePicker } from './range.js';
 import { isCatchingUp, recordingNotices, withStoredRules } from './recording.js';
 import { rulesSaved, timeShown } from '../common/signals.js';
@@ -101,8 +102,8 @@ export function historySection(title, content) {
         currentRange();
         const isOutdated = element.ariaBusy === 'true';
         if (isOutdated) content.clear();
-        patch(notices, h('p.error', `Cannot read the history: ${error.message}`));
-        finish(5 * MIN_PAUSE_MILLIS);
+        patch(notices, h('p.error', outdated('The history is not up to date.', error)));
+        finish(error instanceof NoAnswer ? RETRY_MILLIS : 5 * MIN_PAUSE_MILLIS);
     });
 
     /** Loads the content again, and dims it meanwhile, because it no longer matches what the user has chosen. */

@@ -21,6 +21,12 @@ const GAP_FACTOR = 5;
 const HOUR_SECONDS = 3600;
 
 /**
+ * Formats a tick of the axis of values, such as `12.5K`. Ticks are round numbers, so they stay short unless they differ
+ * only in a late digit.
+ */
+export const valueLabel = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 15 }).format;
+
+/**
  * Returns the numbers in some payloads by their labels, with the most interesting first.
  *
  * @param {Omit<Payload, 'time'>[]} payloads

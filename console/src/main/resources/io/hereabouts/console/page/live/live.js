@@ -1,8 +1,9 @@
 // The running subscription of the Subscribe view, with its messages and events. At high rates, the server sends only a
 // sample of the messages.
 
-import { ApiError, latest, liveLines, poll } from '../common/api.js';
+import { ApiError, latest, liveLines, NoAnswer, poll } from '../common/api.js';
 import { $, figures, fill, h } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { eventBadge, eventsOf, exitedIn, withoutLateEvents } from '../common/events.js';
 import { fit } from '../map/map.js';
 import { MessageList, nameOf } from './messages.js';
@@ -119,7 +120,8 @@ const connect = latest(
     async (signal) => {
         unsubscribed();
         fill($('live-status'), state.live !== '' && 'Subscribing…');
-        if (!state.live) return;
+        // A refusal stays in view, but the page no longer waits for an answer.
+        if (!state.live) return $('live-error').querySelector('.unanswered')?.remove();
         const wanted = {
             topicFilter: state.topic,
             // A link can contain any QoS. The server refuses an invalid one.
@@ -138,7 +140,7 @@ const connect = latest(
     (error) => {
         const isRefused = error instanceof ApiError && error.status < 500;
         unsubscribed();
-        fill($('live-error'), error.message);
+        fill($('live-error'), error instanceof NoAnswer ? outdated('No messages arrive.', error) : error.message);
         fill($('live-status'), !isRefused && 'Trying again…');
         if (isRefused) update({ live: '' });
         else setTimeout(() => running.client || connect(), RETRY_MILLIS);

@@ -2,6 +2,7 @@
 
 import { get, pollShown, session, settled } from '../common/api.js';
 import { $, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { map } from './map.js';
 import { bboxParameter } from '../common/overview.js';
 import { headline, until } from '../common/standing.js';
@@ -116,7 +117,7 @@ async function load() {
         const some = count(value.messages.length, 'standing message');
         draw(value.messages, value.next != null && `The map shows only ${some}. Zoom in to see the others.`);
     } else if (!source.isEmpty()) {
-        patch($('standing-note'), `The standing messages are not up to date. ${error?.message}`);
+        patch($('standing-note'), outdated('The standing messages are not up to date.', error));
     }
 }
 

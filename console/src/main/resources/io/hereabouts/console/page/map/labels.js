@@ -11,7 +11,7 @@ import { age, shownNow } from '../common/time.js';
 
 /** @import { Extent } from 'ol/extent.js' */
 /** @import { Colouring } from './colouring.js' */
-/** @import { Marker, Scene } from './scene.js' */
+/** @import { Frame, Marker, Scene } from './scene.js' */
 /** @import { Thing } from './things.js' */
 
 const FONT = '600 11px Inter, system-ui, sans-serif';
@@ -27,33 +27,62 @@ const NARROW = 500;
 const LARGE_STACK = 5;
 const MAX_NUMBERS = 100;
 
+/** How many pixels below its stack a number can be, the best position first. */
+const NUMBER_SHIFTS = [-16, 17, -26, 27];
+
 /** A marker's label includes its age if its last event time is older than this. */
 const OLD_MILLIS = 60_000;
 
 /**
- * Paints the number of markers above each stack, the largest stack first. No number hides another number, an alarm, a
- * silent entity or the chosen entity.
+ * Returns whether a pixel box covers a label of another layer, such as the name of a depot or a standing message.
+ *
+ * @param {Frame} frame
+ * @param {Extent} box
+ */
+function coversLabel({ labels, pixelRatio }, box) {
+    // The boxes of those labels include a margin, which may be covered.
+    const [minX, minY, maxX, maxY] = ol.extent.buffer(box, -4).map((pixels) => pixels * pixelRatio);
+    return Object.values(labels ?? {}).some((tree) => tree.collides({ minX, minY, maxX, maxY }));
+}
+
+/**
+ * Paints the number of markers at each stack, the largest stack first. No number hides another number, an alarm, a
+ * silent entity, or the chosen entity or its label. A number covers a label of another layer only if all its free
+ * positions would. The markers' other labels are painted later, and avoid the numbers.
  *
  * @param {Scene} scene
  */
-export function paintNumbers({ context, symbols: markers, stacks, numberBoxes, isCrowded }) {
+export function paintNumbers(scene) {
+    const { context, frame, symbols: markers, stacks, numberBoxes, isCrowded } = scene;
     const urgent = markers.filter(({ thing }) => rank(thing) >= 2);
     const wanted = stacks.filter(({ length }) => length >= (isCrowded ? LARGE_STACK : 2));
     Object.assign(context, { globalAlpha: 1, font: FONT, textBaseline: 'middle' });
+    const chosen = urgent.filter(({ thing }) => isChosen(thing.id)).map((marker) => labelsFor(scene, marker)[0].box);
     for (const stack of wanted.sort((a, b) => b.length - a.length).slice(0, MAX_NUMBERS)) {
-        const [x, y, text] = [stack[0].x, stack[0].y - 16, String(stack.length)];
+        const [{ x, y: middle }, text] = [stack[0], String(stack.length)];
         const half = 3.5 + 3.5 * text.length;
-        const box = [x - half, y - 7, x + half, y + 6];
-        const around = ol.extent.buffer(box, 2);
+        const boxAt = (/** @type {number} */ y) => [x - half, y - 7, x + half, y + 6];
         const spared = stack.length < LARGE_STACK ? markers : urgent;
-        if (spared.some((other) => ol.extent.containsXY(around, other.x, other.y))) continue;
-        if ([...numberBoxes.values()].some((other) => ol.extent.intersects(around, other))) continue;
-        numberBoxes.set(stack, box);
+        const free = NUMBER_SHIFTS.map((shift) => middle + shift).filter((each) => {
+            const around = ol.extent.buffer(boxAt(each), 2);
+            // A number would seem to belong to a marker between it and its stack.
+            const near = middle + 8 * Math.sign(each - middle);
+            ol.extent.extend(around, [x, near, x, near]);
+            return (
+                !spared.some((other) => ol.extent.containsXY(around, other.x, other.y)) &&
+                ![...numberBoxes.values()].some((other) => ol.extent.intersects(around, other)) &&
+                !chosen.some((label) => ol.extent.intersects(boxAt(each), label))
+            );
+        });
+        const y = free.find((each) => !coversLabel(frame, boxAt(each))) ?? free.at(0);
+        if (y === undefined) continue;
+        numberBoxes.set(stack, boxAt(y));
+        const toStack = Math.sign(middle - y);
         Object.assign(context, { fillStyle: colour('text') }).beginPath();
         context.roundRect(x - half, y - 7, 2 * half, 14, 7);
-        context.moveTo(x + 3, y + 6);
-        context.lineTo(x, y + 11);
-        context.lineTo(x - 3, y + 6);
+        context.moveTo(x + 3 * toStack, y + 6 * toStack);
+        context.lineTo(x, y + 11 * toStack);
+        context.lineTo(x - 3 * toStack, y + 6 * toStack);
         context.fill();
         context.fillStyle = colour('surface');
         context.fillText(text, x - context.measureText(text).width / 2, y + 0.5);

@@ -43,14 +43,14 @@ const aggregatedLive = () =>
 const colouring = new Colouring();
 
 class MarkerCanvas {
-    #element = h('canvas.things');
-    #context = required(this.#element.getContext('2d'));
+    element = h('canvas.things');
+    #context = required(this.element.getContext('2d'));
     #isScheduled = false;
 
     /** The last frame. Until the map has drawn one, no marker is in view. */
     scene = new Scene(
         this.#context,
-        { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolution: 1 },
+        { size: [0, 0], pixelRatio: 1, transform: [1, 0, 0, 1, 0, 0], resolution: 1, labels: null },
         colouring,
         [],
         null,
@@ -67,7 +67,7 @@ class MarkerCanvas {
 
     /** @param {Frame} frame */
     paint(frame) {
-        const [element, context, crowd] = [this.#element, this.#context, shownCrowd()];
+        const [element, context, crowd] = [this.element, this.#context, shownCrowd()];
         [element.width, element.height] = frame.size.map((length) => length * frame.pixelRatio);
         context.scale(frame.pixelRatio, frame.pixelRatio);
         const scene = (this.scene = new Scene(context, frame, colouring, shown(), crowd));
@@ -80,19 +80,17 @@ class MarkerCanvas {
         paintNumbers(scene);
         if (state.labels && !isPlain()) paintLabels(scene);
         if (scene.markers.some(({ part }) => part < 1)) this.schedule();
-        return element;
     }
 }
 
 const canvas = new MarkerCanvas();
 
-map.addLayer(
-    new ol.layer.Layer({
-        zIndex: 3,
-        render: ({ size, pixelRatio, coordinateToPixelTransform: transform, viewState: { resolution } }) =>
-            canvas.paint({ size, pixelRatio, transform, resolution }),
-    }),
-);
+map.addLayer(new ol.layer.Layer({ zIndex: 3, render: () => canvas.element }));
+// The canvas is painted at the end of a frame, because only then have the other layers placed their labels.
+map.on('postcompose', ({ frameState }) => {
+    const { size, pixelRatio, coordinateToPixelTransform: transform, viewState, declutter } = required(frameState);
+    canvas.paint({ size, pixelRatio, transform, resolution: viewState.resolution, labels: declutter });
+});
 
 /** Updates the legends and the list of fields for coloring, and schedules a repaint of the markers. */
 export function repaint() {

@@ -11,7 +11,14 @@ import { between, isChosen, progress } from './things.js';
 /** @import { Crowd } from './nowthings.js' */
 /** @import { Thing } from './things.js' */
 
-/** @typedef {{size: number[], pixelRatio: number, transform: number[], resolution: number}} Frame */
+/**
+ * @typedef {object} Frame
+ * @property {number[]} size
+ * @property {number} pixelRatio
+ * @property {number[]} transform
+ * @property {number} resolution
+ * @property {import('ol/Map.js').FrameState['declutter']} labels the boxes of the other layers' labels in device pixels
+ */
 
 /** @typedef {{thing: Thing, x: number, y: number, part: number}} Marker a thing that has made `part` of its move */
 

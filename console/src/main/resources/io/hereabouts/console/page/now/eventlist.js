@@ -2,6 +2,7 @@
 
 import { settled } from '../common/api.js';
 import { $, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { eventRow, fetchEvents, hasHappened } from '../common/events.js';
 import { inspect } from '../card/inspector.js';
 import { testedBy } from '../rules/rulebook.js';
@@ -33,7 +34,7 @@ export class EventList {
         if (wasPresent !== (shownTime == null)) return;
         // The event list is not updated while the user is about to click a row, because the row would move away.
         if (value && !isAimingAtEvent()) this.#events = value.events;
-        this.render(value?.warnings ?? [`Cannot read the events: ${error?.message}`]);
+        this.render(value?.warnings ?? [outdated('The events are not up to date.', error)]);
     }
 
     clear() {
@@ -41,7 +42,7 @@ export class EventList {
         patch($('now-events'));
     }
 
-    /** @param {string[]} warnings */
+    /** @param {(string | Node)[]} warnings */
     render(warnings) {
         const none = shownTime == null ? 'No events yet.' : 'No events until this time.';
         const hint = $('now-search').value

@@ -127,7 +127,8 @@ export class EntityList {
             this.rows.map(row),
             entities === 0
                 ? shownTime == null && nothingYet()
-                : matches === 0 && h('p.empty', 'No entity that has published matches.'),
+                : matches === 0 &&
+                      h('p.empty', `No entity that ${session.limited ? 'you may see' : 'has published'} matches.`),
             matches > list.length &&
                 (this.limit < MAX_LISTED
                     ? h('button', { onclick: more }, 'Show more')

@@ -4,6 +4,7 @@
 import { get, PAST_MILLIS, poll, pollShown, session, settled } from '../common/api.js';
 import { AutoFit } from './autofit.js';
 import { $, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { EventList } from './eventlist.js';
 import { EntityList } from './list.js';
 import { offerTablesOfList } from './listtables.js';
@@ -71,7 +72,7 @@ class StateReader {
             state.at && !session.permissions.readHistory && 'This is the present. The past needs read-history.';
         patch(
             $('now-warning'),
-            value ? denied || warningOf(value) : `This list and the map are not up to date. ${error?.message}`,
+            value ? denied || warningOf(value) : outdated('This list and the map are not up to date.', error),
         );
         if (!this.#overview) return;
         list.show(this.#overview);

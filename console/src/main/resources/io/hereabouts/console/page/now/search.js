@@ -5,6 +5,7 @@ import { fold } from '../map/categories.js';
 import { $, fill, h } from '../common/dom.js';
 import { inspect, searchResult } from '../card/inspector.js';
 import { entityHint } from '../common/picker.js';
+import { outdated } from '../common/outdated.js';
 import { atParameter, shownTime } from '../common/time.js';
 
 const MAX_PLACES = 4;
@@ -23,8 +24,8 @@ export const searchQuery = () => ({
 const fetchPlaces = async (q, signal) =>
     q && session.permissions.readWorld ? (await get('entities', { q, limit: MAX_PLACES }, signal)).entities : [];
 
-/** @param {Error} error */
-const failed = (error) => fill($('now-places'), h('p.error', error.message));
+/** @type {(error: Error) => void} */
+const failed = (error) => fill($('now-places'), h('p.error', outdated('Cannot search.', error, findPlaces)));
 
 /** Lists the entities of the world model, such as districts or stops, that match the search text. */
 export const findPlaces = latest(

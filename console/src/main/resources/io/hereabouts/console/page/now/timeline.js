@@ -3,6 +3,7 @@
 
 import { get, session, settled } from '../common/api.js';
 import { $, button, focused, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { localTime } from '../history/range.js';
 import { aggregateOf } from '../common/readings.js';
 import { isBehind, lacksRule, recordingNotices, withStoredRules } from '../history/recording.js';
@@ -252,7 +253,7 @@ export async function answered(time, { value, error }) {
     }
     const content = value
         ? value.entities === 0 && (await explainEmpty(time, value))
-        : h('p.error', `Cannot show this time. ${error?.message}`);
+        : h('p.error', outdated('Cannot show this time.', error));
     if (time === shownTime) patch(notice, content);
 }
 

@@ -2,13 +2,14 @@
 
 import { get, latest, session } from '../common/api.js';
 import { $, fill, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { connection, PAGE, table } from './table.js';
 import { number, required } from '../common/values.js';
 
 /** @typedef {{after: string, offset: number}} Page its cursor, and the number of clients before it */
 
 /** @param {Error} error */
-const failed = (error) => fill($('clients-error'), error.message);
+const failed = (error) => patch($('clients-error'), outdated('This list is not up to date.', error));
 
 export class ClientList {
     /**

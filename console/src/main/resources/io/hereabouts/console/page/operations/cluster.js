@@ -3,6 +3,7 @@
 import { get, settled } from '../common/api.js';
 import { rate, sum } from './counters.js';
 import { $, figures, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { connection, table } from './table.js';
 import { clock } from '../common/time.js';
 
@@ -105,7 +106,7 @@ export async function refreshCluster() {
     const [cluster, group] = await Promise.all([settled(get('edges', ALL)), settled(get('routers', ALL))]);
     const failure = cluster.error ?? group.error;
     const edges = cluster.value?.edges.map(withRates) ?? [];
-    patch($('operations-error'), failure && `${failure.message} Trying again; what is shown may be old.`);
+    patch($('operations-error'), failure && outdated('The figures of the servers are not up to date.', failure));
     if (cluster.value) renderEdges(edges, cluster.value.fieldEdges);
     if (cluster.value) renderRefusals(edges);
     if (group.value) renderRouters(group.value);

@@ -3,6 +3,7 @@
 
 import { get, latest, queryString } from '../common/api.js';
 import { $, fill, h } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { PAGE, table } from './table.js';
 import { clock } from '../common/time.js';
 import { count, messageOf } from '../common/values.js';
@@ -27,7 +28,10 @@ export function retainedList(notice) {
      */
     const removed = new Set();
     /** @type {(cursors: string[]) => void} */
-    const show = latest(300, load, (error) => fill($('retained'), h('p.error', { role: 'alert' }, error.message)));
+    const show = latest(300, load, (error) => {
+        const failure = outdated('Cannot list the retained messages.', error, () => show(['']));
+        fill($('retained'), h('p.error', { role: 'alert' }, failure));
+    });
 
     /**
      * @param {AbortSignal} signal

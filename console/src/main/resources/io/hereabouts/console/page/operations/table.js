@@ -17,6 +17,19 @@ export const PAGE = 25;
 export const connection = ({ connected }) =>
     connected ? h('span.badge.good', 'connected') : h('span.badge', 'offline');
 
+/** A longer text, such as a generated id, may wrap, so that it does not push the other columns out of view. */
+const MAX_UNBROKEN = 24;
+
+/**
+ * @param {string} title
+ * @param {Child} content
+ */
+function textCell(title, content) {
+    const cell = h('td', { dataset: { title } }, content);
+    if (cell.textContent.length > MAX_UNBROKEN) cell.className = 'long';
+    return cell;
+}
+
 /**
  * Returns a table of the rows, or the text `empty` if there are none. `columns` maps each column title to a function
  * that renders a row's cell, or to the name of a numeric property of the row.
@@ -43,10 +56,10 @@ export function table(rows, empty, columns) {
             rows.map((row) =>
                 h(
                     'tr',
-                    all.map(([, cell]) =>
+                    all.map(([title, cell]) =>
                         typeof cell === 'string'
-                            ? h('td.number', number(/** @type {number | null} */ (row[cell])))
-                            : h('td', cell(row) ?? '–'),
+                            ? h('td.number', { dataset: { title } }, number(/** @type {number | null} */ (row[cell])))
+                            : textCell(title, cell(row) ?? '–'),
                     ),
                 ),
             ),

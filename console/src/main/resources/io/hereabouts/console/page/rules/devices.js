@@ -4,6 +4,7 @@
 import { get, poll, session } from '../common/api.js';
 import { confirmed } from '../common/dialogs.js';
 import { $, button, h, help, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { book, isEditable, saveRules } from './rulebook.js';
 import { editRule } from './ruledialog.js';
 import { FORMS } from './ruleforms.js';
@@ -27,6 +28,7 @@ const RARELY_MILLIS = 30_000;
 
 /** @type {RuleGuess[]} */
 let guesses = [];
+/** @type {string | Node} */
 let warning = '';
 let limit = PAGE;
 let askedAt = -Infinity;
@@ -187,7 +189,7 @@ async function load() {
         guesses = answer.guesses;
         warning = answer.unreachable.length ? `The edge ${answer.unreachable.join(', ')} does not answer.` : '';
     } catch (error) {
-        warning = `This list is not up to date. ${messageOf(error)}`;
+        warning = outdated('This list is not up to date.', error);
     }
     render();
 }

@@ -4,6 +4,7 @@ import { get, poll, session, settled } from '../common/api.js';
 import './devices.js';
 import { sheet } from '../common/dialogs.js';
 import { $, button, h, help, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import { eventRow } from '../common/events.js';
 import { inspect } from '../card/inspector.js';
 import { Outcome } from '../common/outcome.js';
@@ -59,7 +60,7 @@ const STATES = {
  * @type {TrackerEvent[] | null}
  */
 let events = null;
-/** @type {string[]} */
+/** @type {(string | Node)[]} */
 let eventWarnings = [];
 
 /**
@@ -261,7 +262,7 @@ function render() {
 const refresh = poll(3000, async () => {
     if (state.view !== 'rules') return;
     const { error } = await settled(loadRules());
-    patch($('rules-error'), error && `This page is not up to date. ${error.message}`);
+    patch($('rules-error'), error && outdated('The rules are not up to date.', error));
     render();
 });
 
@@ -270,7 +271,7 @@ const refreshEvents = poll(3000, async () => {
     if (state.view !== 'rules' || !session.permissions.readHistory) return;
     const { value, error } = await settled(get('events', { perRule: MAX_EVENTS, limit: 1000 }));
     events = value?.events ?? null;
-    eventWarnings = value?.warnings ?? [`Cannot read the events: ${error?.message}`];
+    eventWarnings = value?.warnings ?? [outdated('The events are not up to date.', error)];
     if (book.version != null) render();
 });
 

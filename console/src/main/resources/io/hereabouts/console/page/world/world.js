@@ -15,6 +15,7 @@ import {
     showOnly,
 } from '../map/categories.js';
 import { $, fill, h, patch } from '../common/dom.js';
+import { outdated } from '../common/outdated.js';
 import './drawing.js';
 import { inspect, searchResult } from '../card/inspector.js';
 import { fitDegrees, isPlaced, map } from '../map/map.js';
@@ -24,7 +25,7 @@ import { worldChanged, worldImported, worldWritten } from '../common/signals.js'
 import { state, update, watch } from '../common/state.js';
 import { scheme } from '../map/styles.js';
 import { tiles } from '../map/tiles.js';
-import { count, messageOf, number } from '../common/values.js';
+import { count, number } from '../common/values.js';
 
 /** @import { Answer, Entity } from '#api' */
 /** @import { Child } from '#elements' */
@@ -162,7 +163,7 @@ async function load() {
         world = await get('world');
     } catch (error) {
         world = null;
-        return patch($('map-notice'), `${messageOf(error)} Trying again…`);
+        return patch($('map-notice'), outdated('The places are not up to date.', error));
     }
     fill($('map-notice'));
     showFirstView().catch(notify);
@@ -214,7 +215,15 @@ const search = latest(
                 ),
         );
     },
-    (error) => fill($('found'), h('p.error', error.message)),
+    (error) => {
+        fill(
+            $('found'),
+            h(
+                'p.error',
+                outdated('Cannot search.', error, () => search(PAGE)),
+            ),
+        );
+    },
 );
 
 $('search').oninput = () => search(PAGE);
