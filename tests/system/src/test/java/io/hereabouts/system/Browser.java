@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
@@ -243,6 +244,24 @@ public final class Browser implements AutoCloseable {
         });
     }
 
+    /** Clicks an element, also if the page replaces it meanwhile. */
+    void click(String selector) {
+        eventually(() -> find(selector).click());
+    }
+
+    /** Double-clicks an element. The driver's own double click becomes two single clicks if the machine is slow. */
+    void doubleClick(String selector) {
+        Rectangle box = find(selector).getRect();
+        Point at = new Point(box.x + box.width / 2, box.y + box.height / 2);
+        for (int count = 1; count <= 2; count++) {
+            for (String type : List.of("mousePressed", "mouseReleased")) {
+                driver.executeCdpCommand(
+                        "Input.dispatchMouseEvent",
+                        Map.of("type", type, "x", at.x, "y", at.y, "button", "left", "clickCount", count));
+            }
+        }
+    }
+
     /** Answers a question of {@code confirm()} with OK. */
     void confirm() {
         driver.switchTo().alert().accept();
@@ -407,9 +426,14 @@ public final class Browser implements AutoCloseable {
 
     /** Waits until the map paints a label that begins with the text. */
     void seesLabel(String text) {
+        eventually(() -> assertThat(labels().keySet()).anyMatch(label -> label.startsWith(text)));
+    }
+
+    /** Returns the texts beside the markers of the next frame, each with its pixels below the middle of the map. */
+    Map<String, Double> labels() {
         String labelsOfNextFrame = """
                 const [labels, context] = [[], document.querySelector('canvas.things').getContext('2d')];
-                context.fillText = (label) => labels.push(label);
+                context.fillText = (label, _, y) => labels.push(`${y - context.canvas.height / 2} ${label}`);
                 const main = document.querySelector('[type=module]').src;
                 const { repaint } = await import(new URL('map/markers.js', main));
                 repaint();
@@ -417,9 +441,10 @@ public final class Browser implements AutoCloseable {
                 delete context.fillText;
                 return labels.join('\\n');
                 """;
-        eventually(() -> assertThat(
-                        evaluate("(async () => {" + labelsOfNextFrame + "})()").lines())
-                .anyMatch(label -> label.startsWith(text)));
+        return evaluate("(async () => {" + labelsOfNextFrame + "})()")
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(parts -> parts[1], parts -> Double.valueOf(parts[0]), (first, _) -> first));
     }
 
     public String text(String selector) {

@@ -18,9 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.Rectangle;
-import org.openqa.selenium.WebElement;
-import org.openqa.selenium.WrapsDriver;
-import org.openqa.selenium.interactions.Actions;
 
 /**
  * Tests that the console's page does what a click means, and says what has happened, also if an answer is lost or a
@@ -85,8 +82,8 @@ class ConsoleEditingIT {
         drawCircle(0.015, 0.005, 0.001);
         browser.sees("#stage-0", "1 entity", "circle, 7", "circle, 1");
 
-        browser.find("#stage-0 [aria-label^='Remove circle, 1']").click();
-        browser.find("#stage-0 [aria-label^='Remove circle, 7']").click();
+        browser.click("#stage-0 [aria-label^='Remove circle, 1']");
+        browser.click("#stage-0 [aria-label^='Remove circle, 7']");
         browser.sees("#stage-0", "0 entities");
         assertThat(browser.find("#json").getDomProperty("value")).doesNotContain("dwithin", "wkt");
     }
@@ -128,7 +125,13 @@ class ConsoleEditingIT {
         openAs("admin", "World");
         browser.press("#draw", "Polygon");
         browser.type("#entity [name=name]", "invalid", Keys.TAB, "yard");
-        typeGeometry("POLYGON ((0 0, 0.01 0, 0.01 0.01))");
+        // This error ends with "at least two", which looks like the position in "at 0.005 0.005".
+        typeGeometry("LINESTRING (0 0)");
+        browser.find("#entity [name=name]").sendKeys(Keys.ENTER);
+        browser.sees("#entity-error", "expected at least two");
+        assertThat(browser.text("#entity-error")).doesNotContain("red ring");
+
+        browser.type("#entity [name=geometry]", "POLYGON ((0 0, 0.01 0, 0.01 0.01))");
         browser.find("#entity [name=name]").sendKeys(Keys.ENTER);
         browser.sees("#entity-error", "expected at least four", "repeats the first");
         assertThat(browser.text("#entity-error")).doesNotContain("red ring");
@@ -150,7 +153,7 @@ class ConsoleEditingIT {
         browser.type("#inspector [name=topic]", "once/a");
 
         browser.type("#inspector [name=payload]", "double");
-        doubleClick("#inspector [value=publish]");
+        browser.doubleClick("#inspector [value=publish]");
         browser.sees("#inspector", "Published");
         // The second click of a slow double click comes after the answer.
         browser.evaluate("""
@@ -362,6 +365,10 @@ class ConsoleEditingIT {
         retain(device, topic, "of no entity");
         retain(device, topic, "of door 1", "entity", "door/1");
         retain(device, topic, "of door 2", "entity", "door/2");
+        // An edge lists a message only after it has read it from Kafka, and the page reads the list only once.
+        browser.eventually(
+                () -> assertThat(stack.api.expect(200, "GET", "retained", "").path("messages"))
+                        .hasSize(3));
         openAs("admin", "Operations");
         browser.resize(390, 800);
         browser.sees("#retained", "of no entity", "of door 1", "of door 2");
@@ -369,6 +376,7 @@ class ConsoleEditingIT {
                         + "(document.querySelector('nav'))"))
                 .as("the hidden pixels of the tabs")
                 .isEqualTo("0");
+        assertThat(browser.find("#help").isDisplayed()).as("Help is shown").isTrue();
         assertThat(browser.text("#retained")).doesNotContain("Clear all");
         assertThat(browser.find("#retained td code").getSize().width).isGreaterThan(120);
         Rectangle payload = browser.find("#retained td:nth-child(3)").getRect();
@@ -385,6 +393,25 @@ class ConsoleEditingIT {
         browser.eventually(
                 () -> assertThat(stack.api.expect(200, "GET", "retained", "").findValuesAsText("preview"))
                         .containsExactly("of door 2"));
+    }
+
+    @Test
+    void shouldShowEveryColumnOfTheOperationsViewInFull() {
+        String id = "auto-75177f7b-5697-4454-b73c-8d012868d120";
+        connect(id).publish("nowhere", MqttQos.AT_MOST_ONCE, "", "location", "POINT (500 1)");
+        openAs("admin", "Operations");
+        browser.sees("#clients", id);
+        browser.sees("#refusals", id, "lat -90..90");
+
+        for (int width : List.of(390, 1024, 1440)) {
+            browser.resize(width, 900);
+            browser.eventually(() -> assertThat(browser.evaluate("""
+                            [...document.querySelectorAll('#operations :is(td, div:has(> table))')]
+                                .filter((each) => each.scrollWidth > each.clientWidth + 1)
+                                .map((each) => each.textContent).join()"""))
+                    .as("the texts that are cut off at %d pixels", width)
+                    .isEmpty());
+        }
     }
 
     @Test
@@ -415,13 +442,6 @@ class ConsoleEditingIT {
         browser.press("#entity", "Geometry as text");
         browser.find("#entity [name=geometry]").sendKeys(Keys.chord(Keys.CONTROL, "a"));
         browser.evaluate("document.execCommand('insertText', false, '" + text + "')");
-    }
-
-    private static void doubleClick(String selector) {
-        WebElement element = browser.find(selector);
-        new Actions(((WrapsDriver) element).getWrappedDriver())
-                .doubleClick(element)
-                .perform();
     }
 
     /** Ends the login as its expiry does, and lets the page's next poll find that out. */

@@ -48,6 +48,7 @@ class ConsoleMapIT {
     private static final Duration PAUSE = Duration.ofSeconds(6);
 
     private static final String NO_ANSWER = "The console does not answer";
+    private static final String OUTDATED = "not up to date";
     private static final String BACKGROUND = "#f6f5f1";
     private static final String ROAD = "#fde9b8";
 
@@ -78,9 +79,7 @@ class ConsoleMapIT {
                 .build()
                 .connect();
         browser = new Browser();
-        browser.open(faults.url());
-        browser.type("[name=user]", "admin", Keys.TAB, "secret", Keys.ENTER);
-        browser.sees("nav", "Now");
+        logIn("admin");
         await().atMost(TIMEOUT)
                 .until(() -> stack.meters.find("hereabouts.tracker.geofences").gauges().stream()
                         .anyMatch(gauge -> gauge.value() > 0));
@@ -107,7 +106,8 @@ class ConsoleMapIT {
         browser.sees("#inspector", "Last heard", "57");
 
         Fault hung = faults.stall("GET /api/state").awaitHit();
-        skipUntil(PAST_TIMEOUT, "#inspector", text -> text.contains("This card is not up to date. " + NO_ANSWER));
+        skipUntil(PAST_TIMEOUT, "#inspector", text -> text.contains("This card is not up to date."));
+        browser.sees("#no-answer", NO_ANSWER);
         browser.sees("#inspector", "Last heard");
 
         fix("van/1", 0.02, 0.02, "{\"speed\": 314}");
@@ -133,7 +133,8 @@ class ConsoleMapIT {
     void shouldOpenACardOnceTheConsoleAnswersAgain(String request) {
         Fault lost = faults.drop(request);
         open("entity=sensor/far");
-        browser.sees("#inspector", NO_ANSWER, "Trying again…");
+        browser.sees("#inspector", "Cannot load this card", "Trying again…");
+        browser.sees("#no-answer", NO_ANSWER);
         lost.end();
         skipUntil(PAUSE, "#inspector", text -> text.contains("note " + MARKUP));
     }
@@ -149,20 +150,33 @@ class ConsoleMapIT {
     void shouldWarnOfAnswersThatAreLateLostOrCutAndRecover(String view, String selectors) {
         List<String> warnings = List.of(selectors.split(", ", -1));
         open(view);
-        browser.sees("nav", "Now");
         if (view.startsWith("entity")) {
             browser.sees("#inspector", "No vehicle or sensor is inside");
         }
         Fault late = faults.delay("/api/");
-        warnings.forEach(each -> skipUntil(PAST_TIMEOUT, each, text -> text.contains(NO_ANSWER)));
+        warnings.forEach(each -> skipUntil(PAST_TIMEOUT, each, text -> text.contains(OUTDATED)));
+        assertThat(browser.text("body")).containsOnlyOnce(NO_ANSWER);
         late.end();
         for (Function<String, Fault> kind : List.<Function<String, Fault>>of(faults::drop, faults::cut)) {
-            warnings.forEach(each -> skipUntil(PAUSE, each, text -> !text.contains(NO_ANSWER)));
+            warnings.forEach(each -> skipUntil(PAUSE, each, text -> !text.contains(OUTDATED)));
             Fault fault = kind.apply("/api/");
-            warnings.forEach(each -> skipUntil(PAUSE, each, text -> text.contains(NO_ANSWER)));
+            warnings.forEach(each -> skipUntil(PAUSE, each, text -> text.contains(OUTDATED)));
+            assertThat(browser.text("body")).containsOnlyOnce(NO_ANSWER);
             fault.end();
         }
-        warnings.forEach(each -> skipUntil(PAUSE, each, text -> !text.contains(NO_ANSWER)));
+        skipUntil(PAUSE, "body", text -> !text.contains(OUTDATED) && !text.contains(NO_ANSWER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"subscribe, constraint, #form", "operations, retained, #retained"})
+    void shouldLoadAPartWithoutAPollOnceTheConsoleAnswersAgain(String view, String path, String part) {
+        Fault lost = faults.drop("/api/" + path);
+        open("view=" + view);
+        browser.sees(part, "Cannot");
+        assertThat(browser.text("body")).containsOnlyOnce(NO_ANSWER);
+
+        lost.end();
+        skipUntil(PAUSE, "body", text -> !text.contains("Cannot") && !text.contains(NO_ANSWER));
     }
 
     @Test
@@ -174,7 +188,7 @@ class ConsoleMapIT {
         browser.press("#subscription", "Subscribe");
         stream.awaitHit();
         Fault title = faults.drop("/api/overview");
-        skipUntil(PAST_TIMEOUT, "#live-error", text -> text.contains(NO_ANSWER));
+        skipUntil(PAST_TIMEOUT, "#live-error", text -> text.contains("No messages arrive"));
         browser.hasTitle("Not up to date · Hereabouts");
 
         List.of(tiles, stream, title).forEach(Fault::end);
@@ -208,6 +222,19 @@ class ConsoleMapIT {
     }
 
     @Test
+    void shouldListTheVisitsToAPlaceThatTheUserMayNotRead() {
+        fix("cart/1", 0.005, 0, "{}");
+        LocalDate day = LocalDate.ofInstant(lastFix, ZoneId.systemDefault());
+        try {
+            logIn("viewer");
+            open("entity=zone/1&range=" + day + "/" + day.plusDays(2));
+            browser.sees("#inspector .visits", "cart/1");
+        } finally {
+            logIn("admin");
+        }
+    }
+
+    @Test
     void shouldShowSmallValues() {
         fix("van/1", 0.02, 0.02, "{\"ozone\": 0.0031, \"density\": 1.0001}");
         fix("van/2", -0.02, 0.02, "{\"ozone\": 0.0047, \"density\": 1.0004}");
@@ -218,6 +245,20 @@ class ConsoleMapIT {
         browser.seesLabel("van/1 · 0.0031");
         browser.press("#now-list", "van/1");
         browser.sees("#inspector .history", "mean 0.0031");
+    }
+
+    @Test
+    void shouldMoveTheNumberOfAStackOffALabel() throws Exception {
+        // The cars are 16 pixels below the label of the zone, and the trucks are below no label.
+        double lat = -0.00137;
+        List.of("car/1", "car/2").forEach(id -> fix(id, 0, lat, "{}"));
+        List.of("truck/3", "truck/4", "truck/5").forEach(id -> fix(id, 0.005, lat, "{}"));
+        open("view=now");
+
+        browser.eventually(() -> assertThat(browser.labels())
+                .hasEntrySatisfying("2", y -> assertThat(y).isGreaterThan(16))
+                .hasEntrySatisfying("3", y -> assertThat(y).isLessThan(16)));
+        browser.photograph("stacks");
     }
 
     @Test
@@ -299,6 +340,7 @@ class ConsoleMapIT {
         fix("sensor-van/1", 0.02, 0.02, "{}");
         fix("other/1", 0.02, 0.01, "{}");
         open("view=now");
+        browser.sees("#now-count", "2 entities");
         Fault slow = faults.delay("/api/entities");
         browser.type("#now-search", "sensor");
         browser.sees("#now-count", "1 of 2");
@@ -464,10 +506,20 @@ class ConsoleMapIT {
         return lines;
     }
 
+    private static void logIn(String user) {
+        browser.follow("about:blank");
+        browser.deleteCookies();
+        browser.open(faults.url());
+        browser.type("[name=user]", user, Keys.TAB, "secret", Keys.ENTER);
+        browser.sees("nav", "Now");
+    }
+
     /** Loads the page afresh with this state in its URL. */
     private static void open(String state) {
         browser.follow("about:blank");
         browser.follow(faults.url() + "#map=14_0_0&" + state);
+        // The tabs appear when all modules have loaded. Until then, the page would miss a key or a dropped file.
+        browser.sees("nav", "Now");
     }
 
     /** Waits until the text of an element is as expected, and fires the timers that are due within a time meanwhile. */

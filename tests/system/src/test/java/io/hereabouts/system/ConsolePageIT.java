@@ -169,6 +169,9 @@ class ConsolePageIT {
                             .build())
                     .join();
         }
+        browser.eventually(
+                () -> assertThat(api.expect(200, "GET", "retained", "").findValuesAsText("topic"))
+                        .contains("kept/1"));
         openAs("admin", "Operations");
         browser.type("#retained-filter", "kept/+");
         browser.sees("#retained", "kept/one", MARKUP);
@@ -790,6 +793,10 @@ class ConsolePageIT {
                 "road/1");
         mosquittoPub(
                 "-r", "-t", stack.name("notes"), "-m", "market", "-D", "publish", "user-property", "entity", "zone/1");
+        // A card reads its standing messages only once, and an edge lists them only after it has read them from Kafka.
+        browser.eventually(
+                () -> assertThat(api.expect(200, "GET", "retained", "").findValuesAsText("preview"))
+                        .contains("market", "elsewhere"));
         openAs("admin", "Now");
         browser.click(0, 0.005);
         browser.sees("#inspector .history[aria-busy=false]");
@@ -809,7 +816,7 @@ class ConsolePageIT {
 
         browser.press(".standing .row:last-child", "Clear");
 
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        browser.eventually(() -> {
             assertThat(browser.text(".standing")).contains("market").doesNotContain("ice");
             assertThat(browser.evaluate("fetch('api/retained').then(r => r.text())"))
                     .contains("market", "elsewhere")
@@ -961,7 +968,7 @@ class ConsolePageIT {
         client.received().clear();
         client.publish("yard/inside", MqttQos.AT_LEAST_ONCE, "inside", "entity", entity);
         client.publish("yard/any", MqttQos.AT_LEAST_ONCE, "any", "entity", entity);
-        await().until(() -> client.payloads().contains("any"));
+        await().atMost(TIMEOUT).until(() -> client.payloads().contains("any"));
         return client.payloads().contains("inside");
     }
 
@@ -1091,9 +1098,9 @@ class ConsolePageIT {
         browser.sees("#inspector .track", "6.4 km", "08:00:00", "17:00:00");
         browser.sees("#inspector .chart[aria-label$='40, 0, 5, 30, 20.']");
         browser.sees("#inspector .visits", "zone/1", "08:05:00", "08:25:00", "20 min");
-        browser.find("#inspector .footer [value=level]").click();
+        browser.click("#inspector .footer [value=level]");
         browser.sees("#inspector .history", "mean 25.1, 0 to 40");
-        browser.find("#inspector .footer [value=counter]").click();
+        browser.click("#inspector .footer [value=counter]");
         browser.sees("#inspector .history", "increase 50");
 
         browser.follow(url + "#entity=truck/9&map=14_0_0");
@@ -1120,7 +1127,7 @@ class ConsolePageIT {
         String inZone = "{\"neighborhood\":{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}}";
         browser.follow(url + "#view=build&range=2017-03-20/2017-03-23&json=" + URLEncoder.encode(inZone, UTF_8));
         browser.sees("aside .history", "mean 2.5, 0 to 5");
-        browser.find("aside .history .options summary").click();
+        browser.click("aside .history .options summary");
         browser.type("aside .history [name=weight]", "speed", Keys.ENTER);
         browser.sees("aside .history", "mean 5, 5 to 5", "sum 5", "(in use)");
         browser.type("aside .history [name=filter]", "payload.speed > 5", Keys.ENTER);

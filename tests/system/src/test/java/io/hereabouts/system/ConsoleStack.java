@@ -34,6 +34,7 @@ final class ConsoleStack extends Cluster {
             users:
               admin: {password: '%1$s', roles: [admin]}
               guest: {password: '%1$s', roles: [guest]}
+              viewer: {password: '%1$s', roles: [viewer]}
             roles:
               admin:
                 permissions: [read-world, write-world, read-state, read-history, administer]
@@ -41,6 +42,8 @@ final class ConsoleStack extends Cluster {
                 subscribe: [{topics: '#', geofences: true}]
               guest:
                 subscribe: [{topics: 'public/#'}]
+              viewer:
+                permissions: [read-state, read-history]
             """;
 
     final String otherOrigin;
