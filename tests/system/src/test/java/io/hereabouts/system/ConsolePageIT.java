@@ -420,7 +420,8 @@ class ConsolePageIT {
         // Only a paste moves the map to the result.
         browser.hasUrlWith("map=14_10_20");
         browser.pasteAgain("#json");
-        browser.hasUrlWith("map=17_0.015_0.005");
+        browser.hasUrlWith("map=17_");
+        browser.seesPlaces("sensor/far");
 
         browser.type("#stage-0 [aria-label='Add a reference']", "ZONE", Keys.ENTER);
         browser.sees("#stage-0", "zone/1", "0 entities");
