@@ -53,7 +53,17 @@ record DailySheet(
         private @Nullable Instant lastFix;
         private int visits;
         private Duration inGeofences = Duration.ZERO;
+        private Instant countedUntil = Instant.MIN;
         private final Set<String> geofences = new LinkedHashSet<>();
+
+        /** Adds visits in the order of their starts, and counts the time in overlapping geofences once. */
+        void addVisit(Instant from, Instant to) {
+            visits++;
+            if (to.isAfter(countedUntil)) {
+                inGeofences = inGeofences.plus(Duration.between(from.isAfter(countedUntil) ? from : countedUntil, to));
+                countedUntil = to;
+            }
+        }
     }
 
     void answer(Request request, HistoryQueries readable, HistoryParameters asked, HistoryAnswer answer)
@@ -159,8 +169,7 @@ record DailySheet(
                 Instant start = days.startOf(from);
                 Instant end = Collections.min(List.of(to, days.endOf(start)));
                 Day day = dayAt(start);
-                day.visits++;
-                day.inGeofences = day.inGeofences.plus(Duration.between(from, end));
+                day.addVisit(from, end);
                 if (day.geofences.size() <= MAX_NAMES) {
                     day.geofences.add(visit.geofence());
                 }

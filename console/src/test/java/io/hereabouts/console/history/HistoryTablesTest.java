@@ -234,6 +234,25 @@ class HistoryTablesTest {
                 .matches(day -> !day.isAfter(LocalDate.now(ZoneOffset.UTC)));
     }
 
+    @Test
+    void shouldCountTheTimeOfOverlappingVisitsOnce() throws Exception {
+        // The second visit lies within the first, and the last two last beyond midnight.
+        for (List<Integer> hours :
+                List.of(List.of(1, 5), List.of(2, 3), List.of(4, 6), List.of(22, 26), List.of(23, 27))) {
+            Instant entered = Instant.ofEpochSecond(hours.getFirst() * 3_600L);
+            addVisit("tram/1", entered);
+            execute(
+                    "UPDATE visits SET exited = ? WHERE entity = 'tram/1' AND entered = ?",
+                    hours.getLast() * 3_600_000,
+                    entered.toEpochMilli());
+        }
+
+        JsonNode days = get("days?entity=tram/1&from=1970-01-01T00:00:00Z&to=1970-01-03T00:00:00Z");
+
+        assertThat(days.findValuesAsText("visits")).containsExactly("5", "2");
+        assertThat(days.findValues("visitSeconds")).map(JsonNode::asInt).containsExactly(7 * 3_600, 3 * 3_600);
+    }
+
     private void addSegment(int id, String filter) throws SQLException {
         execute(
                 "INSERT INTO segments (id, name, topic_filters, replayed, first_time, last_time, last_arrived)"
