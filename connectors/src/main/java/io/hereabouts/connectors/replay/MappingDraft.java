@@ -51,25 +51,34 @@ final class MappingDraft {
     MappingDraft(FileSample sample, GuessChoices chosen) throws InvalidFileException {
         this.sample = sample;
         this.table = sample.rows();
-        this.chosen = chosen;
         if (table.rows().isEmpty()) {
             throw new InvalidFileException(sample.file(), "has no valid row from which a mapping could be guessed");
         }
+        List<String> time = new ArrayList<>();
         for (String column : chosen.time()) {
-            requireColumn("--time", column);
+            time.add(column("--time", column));
         }
-        if (chosen.entity() != null && !chosen.entity().contains("{")) {
-            requireColumn("--entity", chosen.entity());
-        }
+        String entity = chosen.entity();
+        this.chosen = new GuessChoices(
+                entity == null || entity.contains("{") ? entity : column("--entity", entity),
+                time,
+                chosen.timeFormat(),
+                chosen.zone(),
+                chosen.crs(),
+                chosen.dialect());
     }
 
-    private void requireColumn(String option, String column) throws InvalidFileException {
-        if (!table.columns().contains(column)) {
+    /** Returns the table's spelling of a column. As in a mapping, the case matters only if it tells columns apart. */
+    private String column(String option, String column) throws InvalidFileException {
+        List<String> alike =
+                table.columns().stream().filter(column::equalsIgnoreCase).toList();
+        if (alike.size() != 1 && !alike.contains(column)) {
             throw new InvalidFileException(
                     sample.file(),
                     "has no column " + column + " for " + option + "; its columns are "
                             + String.join(", ", table.columns()));
         }
+        return alike.size() == 1 ? alike.getFirst() : column;
     }
 
     /** Adds the format and what the user has declared to {@link #file}. The rest is detected in each file. */

@@ -47,8 +47,12 @@ final class TableRows implements Rows {
         List<String> keys = keys(table.columns(), mapping.columns());
         keys.forEach(missing::remove);
         if (!missing.isEmpty()) {
-            throw new IllegalArgumentException("has no column " + String.join(", ", missing) + "; its columns are "
-                    + String.join(", ", table.columns()));
+            Character separator = mapping.file().dialect().separator();
+            String found = separator != null && table.columns().size() == 1
+                    ? "its only column is " + table.columns().getFirst() + ", because the separator is '" + separator
+                            + "'"
+                    : "its columns are " + String.join(", ", table.columns());
+            throw new IllegalArgumentException("has no column " + String.join(", ", missing) + "; " + found);
         }
         Table located = table.withDegrees(mapping.shared().degreeKeys().stream()
                 .filter(keys::contains)

@@ -310,6 +310,14 @@ class MappingGuessTest {
                 .isEmpty();
     }
 
+    @Test
+    void shouldFindTheColumnsOfOptionsInAnotherCase() throws IOException {
+        Path file = write("a.csv", "SENSOR,DAY,HOUR,n\n7,01.03.2024,8,1\n");
+        GuessChoices chosen = new GuessChoices("sensor", List.of("day", "hour"), null, null, null, TableDialect.DETECT);
+
+        assertThat(guess(chosen, Set.of(), file).json()).contains("{/SENSOR}", "{/DAY} {/HOUR}");
+    }
+
     private static GuessChoices inZone(String zone) {
         return new GuessChoices(null, List.of(), null, ZoneId.of(zone), null, TableDialect.DETECT);
     }

@@ -158,6 +158,15 @@ class ReplayFailureTest extends InMemoryReplay {
     }
 
     @Test
+    void shouldNameTheSeparatorOfAMappingIfTheFileHasAnother() throws Exception {
+        Path commas = file("commas.csv", "mq,tag", "A,2024-03-01T08:00Z");
+        String mapping = "{entity: '{/mq}', to: x, time: /tag, file: {separator: ';'}}";
+
+        assertThatThrownBy(() -> run(config(commas, mapping)))
+                .hasMessageEndingWith("its only column is mq,tag, because the separator is ';'");
+    }
+
+    @Test
     void shouldRefuseFilesThatTheMappingDoesNotFitBeforeItSendsAnything() throws Exception {
         Path good = file("good.csv", "mq;tag;stunde;q;v;ort", "A;01.03.2024;1;1;1;x");
         Path other = file("other.csv", "mq;tag;q", "A;01.03.2024;1");
