@@ -9,6 +9,7 @@ import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.RefusedRows;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
+import io.hereabouts.cli.console.EarlierReplays;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.connectors.replay.InvalidFileException;
 import io.hereabouts.connectors.replay.LineFormat;
@@ -76,6 +77,9 @@ import picocli.CommandLine.Spec;
         })
 public final class ReplayCommand implements Callable<Integer> {
 
+    /** Several rows are compared with earlier replays, because a correction may have added or changed the first. */
+    private static final int COMPARED_ROWS = 10;
+
     @Mixin
     private SettingsOptions options;
 
@@ -137,6 +141,9 @@ public final class ReplayCommand implements Callable<Integer> {
             return 0;
         }
         ReplayConfig config = replay.config(files, mapping());
+        if (isGuessed() && !dryRun && knowsConsole()) {
+            compareWithEarlierReplays(config);
+        }
         Thread self = Thread.currentThread();
         ShutdownHook shutdown = ShutdownHook.onSignal(self::interrupt);
         try (PublicationSink sink = dryRun ? new DryRun() : sink(config.mapping())) {
@@ -162,6 +169,30 @@ public final class ReplayCommand implements Callable<Integer> {
             throw new FailedException(String.valueOf(e.getMessage()));
         } finally {
             shutdown.complete();
+        }
+    }
+
+    /** The default console need not belong to the system that {@code --mqtt} or {@code --kafka} names. */
+    private boolean knowsConsole() throws InvalidSettingsException {
+        return mqtt == null
+                && (!spec.commandLine().getParseResult().hasMatchedOption("--kafka")
+                        || options.load().console().url().isPresent());
+    }
+
+    private void compareWithEarlierReplays(ReplayConfig config)
+            throws InputException, InvalidSettingsException, InterruptedException {
+        try {
+            new EarlierReplays(options, access.credentials())
+                    .requireReplaceable(Replay.firstRows(config, COMPARED_ROWS));
+        } catch (FailedException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println("note: the rows were not compared with earlier replays, because the history cannot be"
+                            + " read; that needs a console, and the permission read-history");
+        } catch (InvalidFileException e) {
+            throw new InputException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw InputException.unreadable(files.getFirst().toString(), e);
         }
     }
 
@@ -270,8 +301,12 @@ public final class ReplayCommand implements Callable<Integer> {
                 : new UserPropertyNames(options.load().mqtt().propertyPrefix().orElse(""));
     }
 
+    private boolean isGuessed() {
+        return mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX);
+    }
+
     private RowMapping mapping() throws InputException, InvalidSettingsException {
-        if (mapping == null && files.stream().anyMatch(file -> LineFormat.of(file) != LineFormat.GPX)) {
+        if (isGuessed()) {
             return guessedMapping();
         }
         declared.requireNoGuess();

@@ -1,5 +1,7 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,9 @@ public final class Replay {
     private final String id;
     private final List<UserProperty> marks;
     private @Nullable Pacer pacer;
+
+    /** The message that a row of a file becomes. Its payload is JSON. */
+    public record Row(EntityId entity, TopicName topic, Instant time, String payload) {}
 
     private Replay(
             ReplayConfig config,
@@ -90,6 +96,23 @@ public final class Replay {
             }
             throw new ReplayFailedException("replay stopped: " + failure, replay.report(begun), cause);
         }
+    }
+
+    /**
+     * Returns up to {@code count} valid rows of the first file that are within the window, in the order of the file.
+     * Sends nothing, and reports no bad lines.
+     *
+     * @throws InvalidFileException if the file does not fit the mapping, or cannot be read
+     */
+    public static List<Row> firstRows(ReplayConfig config, int count) throws IOException {
+        ReplayFile file = ReplayFile.of(config.files().getFirst(), 0, config.mapping());
+        List<Row> first = new ArrayList<>();
+        try (RowReader rows = new RowReader(file, config.mapping(), config.window(), RowReader.Listener.NONE)) {
+            for (ReplayedReading r = rows.next(); r != null && first.size() < count; r = rows.next()) {
+                first.add(new Row(r.entity(), r.topic(), Instant.ofEpochMilli(r.eventTime()), r.payload()));
+            }
+        }
+        return first;
     }
 
     private static List<ReplayFile> checkFiles(ReplayConfig config) throws IOException {

@@ -1,0 +1,113 @@
+package io.hereabouts.cli.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.hereabouts.cli.Hereabouts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Replays a file without a mapping, while the console's history has a row of the same entity and time as the file's
+ * second row. The option {@code --tls} stops each replay just after the comparison, so that no Kafka is needed.
+ */
+class GuessedCorrectionTest {
+
+    private static final String PASSED = "these options need --mqtt";
+    private static final String EARLIER = row("march/TE1", true, "cars");
+
+    private final List<String> queries = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldRefuseACorrectionThatWasSavedUnderAnotherName() throws IOException {
+        assertThat(replay("corrected.csv", "cars", 200, EARLIER))
+                .contains("nothing was published", "TE1 at 2024-03-01T09:00:00Z", "march/TE1", "corrected/TE1")
+                .doesNotContain(PASSED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cars;remarks", "Cars"})
+    void shouldRefuseACorrectionWhoseColumnsHaveChanged(String columns) throws IOException {
+        assertThat(replay("march.csv", columns, 200, EARLIER))
+                .contains("nothing was published", "the fields time, cars, and this guess")
+                .contains("the fields time, " + columns.replace(";", ", ") + ". To correct")
+                .doesNotContain(PASSED);
+    }
+
+    @Test
+    void shouldAcceptRowsThatReplaceEarlierRows() throws IOException {
+        assertThat(replay("march.csv", "cars", 200, row("other/TE1", true, "cars") + "," + EARLIER))
+                .contains(PASSED);
+        assertThat(queries).hasSize(2);
+    }
+
+    @Test
+    void shouldAcceptOtherReadingsOfTheSameTime() throws IOException {
+        assertThat(replay("weather.csv", "rain", 200, EARLIER)).contains(PASSED);
+    }
+
+    @Test
+    void shouldAcceptRowsBesideLiveMessages() throws IOException {
+        assertThat(replay("march.csv", "cars", 200, row("live/TE1", false, "cars")))
+                .contains(PASSED);
+    }
+
+    @Test
+    void shouldGoOnWithANoteIfTheHistoryMayNotBeRead() throws IOException {
+        assertThat(replay("corrected.csv", "cars", 403, EARLIER))
+                .contains("note: the rows were not compared with earlier replays", PASSED);
+        assertThat(queries).hasSize(1);
+    }
+
+    private static String row(String topic, boolean isReplayed, String field) {
+        return "{'topic':'%s','replayed':%s,'payload':{'time':'x','%s':381}}"
+                .formatted(topic, isReplayed, field)
+                .replace('\'', '"');
+    }
+
+    /** Returns the standard error of the command. */
+    private String replay(String name, String columns, int status, String rows) throws IOException {
+        String cells = columns.replaceAll("\\w+", "281");
+        Path file = Files.write(
+                directory.resolve(name),
+                List.of("id;time;" + columns, "TE1;2024-03-01T08:00Z;" + cells, "TE1;2024-03-01T09:00Z;" + cells));
+        HttpServer console =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
+                    String query = exchange.getRequestURI().getQuery();
+                    queries.add(query);
+                    boolean isSecond = query.contains("entity=TE1") && query.contains("from=2024-03-01T09:00:00Z");
+                    byte[] body = ("{\"messages\":[" + (isSecond ? rows : "") + "]}").getBytes(UTF_8);
+                    exchange.sendResponseHeaders(status, body.length);
+                    try (exchange) {
+                        exchange.getResponseBody().write(body);
+                    }
+                });
+        console.start();
+        StringWriter err = new StringWriter();
+        try {
+            String port = "--set=console.port=" + console.getAddress().getPort();
+            int code = Hereabouts.commandLine()
+                    .setErr(new PrintWriter(err))
+                    .execute("replay", file.toString(), "--entity={/id}", port, "--tls");
+            assertThat(code).as(err.toString()).isEqualTo(2);
+        } finally {
+            console.stop(0);
+        }
+        return err.toString();
+    }
+}
