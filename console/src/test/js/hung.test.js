@@ -12,8 +12,8 @@ import { Upload } from '#page/world/upload.js';
 Object.assign(session, { permissions: { administer: true } });
 
 /**
- * Lets `fetch` answer with the Response or the JSON that `answer` returns for a text such as `GET world`, and never if that is
- * undefined. Returns a function that lets some seconds pass.
+ * Lets `fetch` answer with the Response or the JSON that `answer` returns for a text such as `GET world`, and
+ * never if that is undefined. Returns a function that lets some seconds pass.
  */
 function serve(test, answer) {
     test.mock.timers.enable({ apis: ['setTimeout'] });
