@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,9 +46,13 @@ import picocli.CommandLine.Option;
                     + " that parked vans repeat, and a replayed CSV file. The baseline is sqlite3, which imports the"
                     + " same rows into a table with an index.",
             "Then it queries the live fixes: the speeds in a neighborhood by hour, also with sqlite3, and the distance.",
+            "With --release, each installation finally replays the file into its own 'up', which records it.",
             "Needs sqlite3 and GNU time."
         },
-        footer = "hereabouts perf history --rows 100000")
+        footer = {
+            "hereabouts perf history --rows 100000",
+            "hereabouts perf history --release /opt/hereabouts/bin/hereabouts"
+        })
 public final class HistoryBenchmark extends Benchmark {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
@@ -66,16 +71,62 @@ public final class HistoryBenchmark extends Benchmark {
     @Range(min = 1, max = 100)
     private int rounds = 3;
 
+    @Option(
+            names = "--release",
+            paramLabel = "SCRIPT",
+            description = "also compare a replay with that of this launcher")
+    private @Nullable Path release;
+
     /** The CPU time of each step for one row in microseconds, in each round. */
     private final Map<String, List<Double>> cpu = new LinkedHashMap<>();
 
     @Override
+    protected Map<String, String> parameters() {
+        if (release != null && !Files.isExecutable(release)) {
+            throw new IllegalArgumentException("--release is " + release + ", expected the script bin/hereabouts");
+        }
+        return Map.of();
+    }
+
+    @Override
     protected void measure(Result.Builder result) throws MeasurementException, InterruptedException {
-        try (TempDirectory temporary = TempDirectory.create();
-                ChildProcess broker = Processes.kafka(temporary.path().resolve("kafka"))) {
-            Path directory = temporary.path();
-            String kafka = broker.endpoint("kafka");
+        try (TempDirectory temporary = TempDirectory.create()) {
             FleetFixes fleet = new FleetFixes(rows, vans, seed, System.currentTimeMillis());
+            Path log = fleet.writeLog(temporary.path().resolve("log.csv"));
+            compareWithSqlite(fleet, log, temporary.path(), result);
+            if (release != null) {
+                compareWithRelease(release.toAbsolutePath(), log, result);
+            }
+        } catch (IOException | HistoryException | InvalidSettingsException | ExecutionException | TimeoutException e) {
+            throw new MeasurementException("cannot measure the history", e);
+        }
+    }
+
+    private void compareWithRelease(Path other, Path log, Result.Builder result)
+            throws IOException, MeasurementException, InterruptedException {
+        StackReplay own = replayIntoUp("up", Processes.launcher(), log, result);
+        StackReplay theirs = replayIntoUp("release", other, log, result);
+        result.figure(Measurement.single("time of a replay, up ÷ release", "×", own.seconds() / theirs.seconds()))
+                .figure(Measurement.single(
+                        "CPU time of a replay, up ÷ release", "×", own.cpuSeconds() / theirs.cpuSeconds()));
+    }
+
+    private StackReplay replayIntoUp(String name, Path launcher, Path log, Result.Builder result)
+            throws IOException, MeasurementException, InterruptedException {
+        progress.line("replaying into " + launcher + " up");
+        StackReplay replay = StackReplay.of(launcher, log, rows);
+        result.figure(Measurement.single(name + ": time to replay and record", "s", replay.seconds()))
+                .figure(Measurement.single(name + ": CPU time of the command", "s", replay.commandCpuSeconds()))
+                .figure(Measurement.single(name + ": CPU time of the stack", "s", replay.stackCpuSeconds()))
+                .invariant(name + ": rows recorded", rows, replay.recorded());
+        return replay;
+    }
+
+    private void compareWithSqlite(FleetFixes fleet, Path log, Path directory, Result.Builder result)
+            throws IOException, MeasurementException, InterruptedException, HistoryException, InvalidSettingsException,
+                    ExecutionException, TimeoutException {
+        try (ChildProcess broker = Processes.kafka(directory.resolve("kafka"))) {
+            String kafka = broker.endpoint("kafka");
             RecorderConfig live = newTopics(kafka, "live");
             fleet.publish(live.kafka(), live.topics(), /* isParked= */ false);
             RecorderConfig parked = newTopics(kafka, "parked");
@@ -83,7 +134,13 @@ public final class HistoryBenchmark extends Benchmark {
             new FleetFixes(rows, Math.ceilDiv(rows, MESSAGES_OF_A_PARKED_VAN), seed, fleet.end())
                     .publish(parked.kafka(), parked.topics(), /* isParked= */ true);
             Path messages = fleet.writeMessages(directory.resolve("messages.csv"));
-            Path log = fleet.writeLog(directory.resolve("log.csv"));
+            RecorderConfig replayed = newTopics(kafka, "replayed");
+            List<String> target = List.of(
+                    "--kafka=" + kafka,
+                    "--set=topics.prefix=" + replayed.topics().prefix());
+            add(
+                    "replay command",
+                    StackReplay.run(Processes.launcher(), log, target).cpuSeconds());
             Path history = directory.resolve("history");
             Path baseline = directory.resolve("baseline.db");
             // This run warms up the JIT compiler.
@@ -92,8 +149,6 @@ public final class HistoryBenchmark extends Benchmark {
                 add("sqlite3", importWithSqlite(messages, baseline));
                 add("live", record(live, history));
                 add("parked", record(parked, directory.resolve("other")));
-                RecorderConfig replayed = newTopics(kafka, "replayed" + round);
-                add("replay command", replay(log, kafka, replayed));
                 add("replayed", record(replayed, directory.resolve("other")));
             }
             long samples = query(fleet, history, baseline);
@@ -107,8 +162,6 @@ public final class HistoryBenchmark extends Benchmark {
                     .figure(bytesOfARow("sqlite3", baseline))
                     .invariant("live: rows stored", rows, countRows(history.resolve("history.db")))
                     .invariant("replayed: rows stored", rows, countRows(directory.resolve("other/history.db")));
-        } catch (IOException | HistoryException | InvalidSettingsException | ExecutionException | TimeoutException e) {
-            throw new MeasurementException("cannot measure the history", e);
         }
     }
 
@@ -170,18 +223,6 @@ public final class HistoryBenchmark extends Benchmark {
 
     private static double cpuSeconds() {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
-    }
-
-    private static double replay(Path log, String kafka, RecorderConfig target)
-            throws IOException, MeasurementException {
-        Path mapping = Files.writeString(log.resolveSibling("mapping.yaml"), FleetFixes.MAPPING);
-        return TimedRun.of(
-                        log.resolveSibling("."),
-                        List.of(Processes.launcher().toString(), "replay", log.toString(), "--mapping=" + mapping),
-                        List.of(
-                                "--kafka=" + kafka,
-                                "--set=topics.prefix=" + target.topics().prefix()))
-                .cpuSeconds();
     }
 
     private static double importWithSqlite(Path messages, Path database) throws IOException, MeasurementException {
