@@ -13,12 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -199,21 +198,25 @@ final class SqliteDialect implements Dialect {
         return new Select("page_count - freelist_count", "pragma_page_count(), pragma_freelist_count()");
     }
 
-    private static void insert(Sql sql, String table, List<Message> messages, int rowsPerInsert) throws SQLException {
+    private void insert(Sql sql, String table, List<Message> messages, int rowsPerInsert) throws SQLException {
         if (messages.isEmpty()) {
             return;
         }
         List<String> columns = messages.getFirst().columns();
-        String row = Sql.placeholders(columns.size());
-        sql.batch(
-                "INSERT OR REPLACE INTO " + table + " (" + String.join(", ", columns) + ") VALUES "
-                        + String.join(", ", Collections.nCopies(rowsPerInsert, row)),
-                Lists.partition(messages, rowsPerInsert),
-                rows -> {
-                    List<@Nullable Object> values = new ArrayList<>(rowsPerInsert * columns.size());
-                    rows.forEach(message -> values.addAll(message.values()));
-                    return values;
-                });
+        String text = "INSERT OR REPLACE INTO " + table + " (" + String.join(", ", columns) + ") "
+                + Sql.rows(rowsPerInsert, columns.size());
+        // A batch of JDBC would hold the values of all rows at once, and SQLite has no round trips to save.
+        try (PreparedStatement statement = sql.connection().prepareStatement(text)) {
+            for (List<Message> rows : Lists.partition(messages, rowsPerInsert)) {
+                int index = 1;
+                for (Message message : rows) {
+                    for (Object value : message.values()) {
+                        statement.setObject(index++, value instanceof Instant time ? fromTime(time) : value);
+                    }
+                }
+                statement.executeUpdate();
+            }
+        }
     }
 
     /** Lists the entities by jumping through an index, which is cheaper than a further index by time. */

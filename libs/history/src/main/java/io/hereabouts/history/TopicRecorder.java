@@ -44,7 +44,9 @@ import org.slf4j.LoggerFactory;
 final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRecorder.class);
 
-    private static final int MAX_BATCH_RECORDS = 50_000;
+    /** A larger batch writes fewer pages of the indexes, but the garbage collector spends more on copying it. */
+    private static final int MAX_BATCH_RECORDS = 20_000;
+
     private static final int MAX_BATCH_BYTES = 16 << 20;
 
     /** The interval at which the watermark advances while no records arrive. */
