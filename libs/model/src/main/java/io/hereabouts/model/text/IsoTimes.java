@@ -5,6 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,7 +24,7 @@ final class IsoTimes {
      */
     private static final Pattern TIME = Pattern.compile(
             "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d)(?:[.,](\\d+))?)?"
-                    + "(?: ?(?<offset>Z|UTC|[+-][\\d:]{2,8})(?:\\[[^]]+])?)?",
+                    + "(?: ?(Z|UTC|[+-][\\d:]{2,8})(?:\\[[^]]+])?)?",
             Pattern.CASE_INSENSITIVE);
 
     private static final Pattern DIGITS_ONLY = Pattern.compile("(\\d{8})(\\d{6})(\\d{3})?(?!\\d)");
@@ -36,14 +37,30 @@ final class IsoTimes {
      * @throws DateTimeException if the text is not a valid date and time
      */
     static TemporalAccessor parse(String text) {
-        Matcher time = TIME.matcher(withSeparators(text));
-        if (!time.matches()) {
-            throw new DateTimeException("not ISO 8601: " + text);
+        Matcher time = TIME.matcher(text);
+        if (time.matches()) {
+            return timeOf(text, time);
         }
-        int nanos = time.group(7) == null ? 0 : Integer.parseInt(time.group(7) + "00000000", 0, 9, 10);
+        String separated = withSeparators(text);
+        if (time.reset(separated).matches()) {
+            return timeOf(separated, time);
+        }
+        throw new DateTimeException("not ISO 8601: " + text);
+    }
+
+    private static TemporalAccessor timeOf(String text, Matcher time) {
+        IntUnaryOperator field =
+                group -> time.start(group) < 0 ? 0 : Integer.parseInt(text, time.start(group), time.end(group), 10);
+        String fraction = time.group(7);
         LocalDateTime local = LocalDateTime.of(
-                field(time, 1), field(time, 2), field(time, 3), field(time, 4), field(time, 5), field(time, 6), nanos);
-        String offset = time.group("offset");
+                field.applyAsInt(1),
+                field.applyAsInt(2),
+                field.applyAsInt(3),
+                field.applyAsInt(4),
+                field.applyAsInt(5),
+                field.applyAsInt(6),
+                fraction == null ? 0 : Integer.parseInt(fraction + "00000000", 0, 9, 10));
+        String offset = time.group(8);
         if (offset == null) {
             return local;
         }
@@ -53,9 +70,5 @@ final class IsoTimes {
     private static String withSeparators(String text) {
         Matcher digits = DIGITS_ONLY.matcher(text);
         return digits.lookingAt() ? digits.replaceFirst(digits.group(3) == null ? "$1T$2" : "$1T$2.$3") : text;
-    }
-
-    private static int field(Matcher time, int group) {
-        return time.group(group) == null ? 0 : Integer.parseInt(time.group(group));
     }
 }
