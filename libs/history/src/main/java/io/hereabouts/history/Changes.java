@@ -16,6 +16,7 @@ import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.json.JsonMappers;
+import io.hereabouts.schemas.json.PayloadSummary;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RerouteHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
@@ -192,8 +193,7 @@ final class Changes {
             return null;
         }
         Publication publication = reading.publication();
-        byte[] payload = payloadOf(publication);
-        String json = JsonPayloads.textOf(payload);
+        PayloadSummary payload = PayloadSummary.of(publication.getPayload());
         Instant arrived = Instant.ofEpochMilli(record.timestamp());
         FeedMark mark = FeedMark.of(publication);
         Kind kind = !reading.isLive() ? Kind.REPLAYED : mark == null ? Kind.LIVE : Kind.FEED;
@@ -201,21 +201,21 @@ final class Changes {
                 MessageSegment.Key.of(rules, arrived, kind),
                 entityOf(record),
                 timeOf(Timestamps.inRange(reading.time())),
-                reading.identity(),
-                shapeOf(publication.getTopic(), publication.getPayload(), location != null),
+                reading.identity(payload),
+                shapeOf(publication.getTopic(), payload, location != null),
                 record.offset(),
                 arrived,
                 location,
                 publication.getTopic(),
-                json == null ? JsonPayloads.textWithNullsOf(payload) : json,
-                json == null ? payload : null,
+                JsonPayloads.storableTextOf(payload),
+                JsonPayloads.textOf(payload) == null ? payload.bytes() : null,
                 mark == FeedMark.REFRESH,
                 replayOf(publication, reading.isLive()));
     }
 
     /** The result of an aggregate is complete, so it hides the earlier results whatever their fields. */
-    static int shapeOf(String topic, ByteBuffer payload, boolean hasFix) {
-        ByteBuffer fields = TrackerTopics.isAggregate(topic) ? ByteBuffer.allocate(0) : payload;
+    static int shapeOf(String topic, PayloadSummary payload, boolean hasFix) {
+        PayloadSummary fields = TrackerTopics.isAggregate(topic) ? PayloadSummary.of(ByteBuffer.allocate(0)) : payload;
         int hash = Values.shapeOf(topic, fields) & Integer.MAX_VALUE;
         return hasFix ? ~hash : hash;
     }
@@ -265,7 +265,7 @@ final class Changes {
                 members.has("payload") ? Excerpt.of(members.path("payload").toString(), EXCERPT_LENGTH) : null);
         // A device must not be able to hide an event by a payload that PostgreSQL cannot convert to jsonb.
         String json = Objects.requireNonNullElseGet(
-                JsonPayloads.textOf(payload),
+                JsonPayloads.textOf(PayloadSummary.of(publication.getPayload())),
                 () -> members.remove(List.of("payload", "properties")).toString());
         // If an entity is forgotten and replayed again, the tracker repeats its events with new publication ids.
         String replay = ReplayId.of(publication, names);

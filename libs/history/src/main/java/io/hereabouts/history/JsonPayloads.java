@@ -1,29 +1,23 @@
 package io.hereabouts.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.hereabouts.model.text.Decimals;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.json.NonFiniteNumbers;
+import io.hereabouts.schemas.json.PayloadSummary;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes payloads in JSON, and reads their numbers. Each method takes time linear in the payload. Stateless. */
 final class JsonPayloads {
 
-    private static final String FIRST_CHARACTERS = "{[\"-0123456789tfn \t\r\n";
-
     /** Larger numbers are ignored, because weighted sums could overflow. Devices send them to mean "no value". */
     private static final double MAX_MAGNITUDE = 1e100;
-
-    /** The length of the longest exponent that PostgreSQL's type numeric always accepts, as in {@code e-999}. */
-    private static final int MAX_EXPONENT_LENGTH = 5;
 
     /** The two columns of a message that {@link #read} needs. */
     static final String COLUMNS = HistoryQueries.bounded("payload") + ", " + HistoryQueries.bounded("raw_payload");
@@ -45,48 +39,13 @@ final class JsonPayloads {
      * Returns a payload as text if it is JSON in UTF-8 that PostgreSQL can convert to jsonb, and otherwise null. A
      * single row that cannot be converted would make queries of the views fail.
      */
-    static @Nullable String textOf(byte[] payload) {
-        return textOf(payload, /* mustBeStorable= */ true);
+    static @Nullable String textOf(PayloadSummary payload) {
+        return payload.hasNonFiniteNumbers() ? null : storableTextOf(payload);
     }
 
-    /**
-     * Returns a payload with nulls in place of its {@link NonFiniteNumbers} if {@link #textOf} accepts the result.
-     * Returns null for any other payload, also for one that has no such number.
-     */
-    static @Nullable String textWithNullsOf(byte[] payload) {
-        byte[] withNulls = beginsLikeJson(payload) ? NonFiniteNumbers.asNulls(payload) : payload;
-        return Arrays.equals(withNulls, payload) ? null : textOf(withNulls);
-    }
-
-    /** A parser is expensive to create and to fail, and most other payloads differ from JSON in their first byte. */
-    private static boolean beginsLikeJson(byte[] payload) {
-        return payload.length > 0 && FIRST_CHARACTERS.indexOf(payload[0]) >= 0;
-    }
-
-    private static @Nullable String textOf(byte[] payload, boolean mustBeStorable) {
-        if (!beginsLikeJson(payload)) {
-            return null;
-        }
-        String text = new String(payload, UTF_8);
-        if (text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(UTF_8), payload)) {
-            return null;
-        }
-        boolean checksText = mustBeStorable && text.contains("\\u");
-        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(text)) {
-            do {
-                JsonToken token = parser.nextToken();
-                if (token == null
-                        || (checksText && !isStorableText(parser.getText()))
-                        || (mustBeStorable
-                                && token == JsonToken.VALUE_NUMBER_FLOAT
-                                && !isStorableNumber(parser.getText()))) {
-                    return null;
-                }
-            } while (!parser.getParsingContext().inRoot());
-            return parser.nextToken() == null ? text : null;
-        } catch (IOException e) {
-            return null;
-        }
+    /** Like {@link #textOf}, but also returns a payload with {@link NonFiniteNumbers}, with nulls in their place. */
+    static @Nullable String storableTextOf(PayloadSummary payload) {
+        return payload.isPortable() ? payload.json() : null;
     }
 
     /**
@@ -94,16 +53,7 @@ final class JsonPayloads {
      * and otherwise null.
      */
     static @Nullable String anyTextOf(byte[] payload) {
-        return textOf(NonFiniteNumbers.asNulls(payload), /* mustBeStorable= */ false);
-    }
-
-    private static boolean isStorableText(String text) {
-        return text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
-    }
-
-    private static boolean isStorableNumber(String number) {
-        int exponent = Math.max(number.indexOf('e'), number.indexOf('E'));
-        return exponent < 0 || number.length() - exponent <= MAX_EXPONENT_LENGTH;
+        return PayloadSummary.of(ByteBuffer.wrap(payload)).json();
     }
 
     /**

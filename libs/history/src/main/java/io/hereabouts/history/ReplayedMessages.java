@@ -8,6 +8,7 @@ import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.MessageSegment.Kind;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.history.HistoryRule;
+import io.hereabouts.schemas.json.PayloadSummary;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -223,8 +224,8 @@ final class ReplayedMessages {
                 ? row.getInt(11)
                 : Changes.shapeOf(
                         topic,
-                        ByteBuffer.wrap(
-                                raw != null ? raw : requireNonNullElse(json, "").getBytes(UTF_8)),
+                        PayloadSummary.of(ByteBuffer.wrap(
+                                raw != null ? raw : requireNonNullElse(json, "").getBytes(UTF_8))),
                         location != null);
         // A segment is found by the topic filters of its rules, and expires by their current keep.
         List<HistoryRule> rules = Lists.transform(segment.filters(), filter -> new HistoryRule("stored", filter, 1));

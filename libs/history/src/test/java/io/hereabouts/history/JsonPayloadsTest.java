@@ -1,11 +1,9 @@
 package io.hereabouts.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,11 +27,5 @@ class JsonPayloadsTest {
     void shouldReadOnlyANumberOrABooleanAtTheField(String json, String field, @Nullable Double expected) {
         assertThat(JsonPayloads.numberOf(json, field))
                 .isEqualTo(expected == null ? OptionalDouble.empty() : OptionalDouble.of(expected));
-    }
-
-    @Test
-    void shouldNotTakeMalformedUtf8ForJson() {
-        assertThat(JsonPayloads.textOf(new byte[] {'"', (byte) 0xE4, '"'})).isNull();
-        assertThat(JsonPayloads.textOf("\"\uFFFD\"".getBytes(UTF_8))).isNotNull();
     }
 }

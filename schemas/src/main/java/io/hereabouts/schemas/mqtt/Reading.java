@@ -2,19 +2,15 @@ package io.hereabouts.schemas.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.hereabouts.model.event.MessageTime;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
-import io.hereabouts.schemas.json.JsonMappers;
-import io.hereabouts.schemas.json.NonFiniteNumbers;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import io.hereabouts.schemas.json.PayloadSummary;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * A publication with its time and its identity, as trackers and recorders see it. Entity, topic name, device time and
@@ -63,6 +59,15 @@ public record Reading(Publication publication, long time, boolean hasDeviceTime,
      * entity at one time. Takes time in proportion to the payload.
      */
     public long identity() {
+        return identity(() -> PayloadSummary.of(publication.getPayload()).content());
+    }
+
+    /** Returns the {@link #identity()} without reading the payload again, given the summary of that payload. */
+    public long identity(PayloadSummary payload) {
+        return identity(payload::content);
+    }
+
+    private long identity(LongSupplier content) {
         if (!hasDeviceTime) {
             return HASH.newHasher()
                     .putLong(time)
@@ -70,65 +75,13 @@ public record Reading(Publication publication, long time, boolean hasDeviceTime,
                     .hash()
                     .asLong();
         }
-        Hasher identity = HASH.newHasher(128)
-                .putLong(contentOf(publication.getPayload()))
-                .putString(publication.getTopic(), UTF_8);
+        Hasher identity = HASH.newHasher(128).putLong(content.getAsLong()).putString(publication.getTopic(), UTF_8);
         LonLat at = publication.getLocation();
         // A location with another time is only the client's last location, which a duplicate need not share.
         if (at != null && (at.getTime() == null || at.getTime() == time)) {
             identity.putDouble(at.getLon()).putDouble(at.getLat());
         }
         return identity.hash().asLong();
-    }
-
-    /**
-     * Returns a hash of a payload. The spacing of JSON, the order of its members and the notation of its numbers do not
-     * count, because a device's log rarely has the same bytes as its messages.
-     */
-    public static long contentOf(ByteBuffer payload) {
-        byte[] bytes = new byte[payload.remaining()];
-        payload.duplicate().get(bytes);
-        if (bytes.length > 0 && (bytes[0] == '{' || bytes[0] == '[')) {
-            try (JsonParser json = JsonMappers.PAYLOADS.createParser(NonFiniteNumbers.asNulls(bytes))) {
-                long hash = hashOf(json.nextToken(), json);
-                if (json.nextToken() == null) {
-                    return hash;
-                }
-            } catch (IOException e) {
-                // The payload is not JSON, so its bytes count.
-            }
-        }
-        return HASH.hashBytes(bytes).asLong();
-    }
-
-    /** Hashes the JSON value that begins at the parser's current token. */
-    private static long hashOf(JsonToken token, JsonParser json) throws IOException {
-        long hash = 0;
-        switch (token) {
-            case START_OBJECT -> {
-                for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                    hash += combine(HASH.hashString(name, UTF_8).asLong(), hashOf(json.nextToken(), json));
-                }
-            }
-            case START_ARRAY -> {
-                for (JsonToken next = json.nextToken(); next != JsonToken.END_ARRAY; next = json.nextToken()) {
-                    hash = combine(hash, hashOf(next, json));
-                }
-            }
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> {
-                // A double would round an id of 16 or more digits.
-                boolean isLongId = token == JsonToken.VALUE_NUMBER_INT && json.getTextLength() > 15;
-                return isLongId
-                        ? HASH.hashString(json.getText(), UTF_8).asLong()
-                        : Double.doubleToLongBits(json.getDoubleValue());
-            }
-            default -> hash = HASH.hashString(json.getText(), UTF_8).asLong();
-        }
-        return combine(token.id(), hash);
-    }
-
-    private static long combine(long first, long second) {
-        return HASH.hashLong(HASH.hashLong(first).asLong() + second).asLong();
     }
 
     /**

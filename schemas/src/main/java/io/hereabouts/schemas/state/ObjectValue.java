@@ -9,13 +9,13 @@ import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.json.NonFiniteNumbers;
+import io.hereabouts.schemas.json.PayloadSummary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,23 +83,9 @@ final class ObjectValue {
         return object;
     }
 
-    /** Returns the names of the fields that {@link #of} finds, without copying their values; null if it returns null. */
-    static @Nullable Set<String> namesOf(ByteBuffer payload) {
-        if (!mayBeObject(payload)) {
-            return null;
-        }
-        Set<String> names = new HashSet<>();
-        try (JsonParser parser = JsonMappers.PAYLOADS.createParser(textOf(NonFiniteNumbers.asNulls(payload)))) {
-            parser.nextToken();
-            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-                names.add(name);
-                parser.nextToken();
-                parser.skipChildren();
-            }
-            return parser.nextToken() == null ? names : null;
-        } catch (IOException e) {
-            return null;
-        }
+    /** Returns the names of the fields that {@link #of} finds; null if it returns null. */
+    static @Nullable Set<String> namesOf(PayloadSummary payload) {
+        return payload.bytes().length <= MAX_BYTES ? payload.names() : null;
     }
 
     private static String textOf(ByteBuffer json) throws CharacterCodingException {

@@ -3,7 +3,7 @@ package io.hereabouts.schemas.state;
 import com.google.common.hash.Hashing;
 import io.hereabouts.schemas.avro.FieldTime;
 import io.hereabouts.schemas.avro.StatePayload;
-import io.hereabouts.schemas.mqtt.Reading;
+import io.hereabouts.schemas.json.PayloadSummary;
 import io.hereabouts.schemas.state.ObjectValue.Field;
 import io.hereabouts.schemas.status.TrackerLimit;
 import java.nio.ByteBuffer;
@@ -160,7 +160,7 @@ public record Values(List<StatePayload> payloads) {
      * Returns a hash of the topic name and the field names of a message. Of two messages with the same shape, the newer
      * one hides the older one completely, so the last message of each shape is enough to compute the values.
      */
-    public static int shapeOf(String topic, ByteBuffer payload) {
+    public static int shapeOf(String topic, PayloadSummary payload) {
         Set<String> names = ObjectValue.namesOf(payload);
         if (names == null) {
             return 31 * hashOf(topic) - 1;
@@ -279,7 +279,8 @@ public record Values(List<StatePayload> payloads) {
         StatePayload next = after(topic, payload, Measured.of(stored)).on(topic);
         return next != null
                 && next.getPayload() != null
-                && Reading.contentOf(next.getPayload()) == Reading.contentOf(stored.getPayload())
+                && PayloadSummary.of(next.getPayload()).content()
+                        == PayloadSummary.of(stored.getPayload()).content()
                 && olderFields(next).equals(olderFields(stored))
                 // A null for an unknown field is a change, because it keeps a late message from setting that field.
                 && datedFields(stored).containsAll(datedFields(next));

@@ -9,6 +9,7 @@ import com.code_intelligence.jazzer.mutation.annotation.NotNull;
 import com.code_intelligence.jazzer.mutation.annotation.WithLength;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.expression.ContentFilter;
+import io.hereabouts.schemas.json.PayloadSummary;
 import io.hereabouts.testkit.fuzz.InputLimits;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -67,9 +68,9 @@ class ValuesFuzzTest {
                 String topic = Character.toString('a' + (step >> 1 & 3));
                 ByteBuffer payload = ByteBuffer.wrap((step & 1) == 0 ? even : odd);
                 long time = 1L + (step >> 3 & 31);
-                var _ = Values.shapeOf(topic, payload);
+                var _ = Values.shapeOf(topic, PayloadSummary.of(payload));
                 ObjectValue object = ObjectValue.of(Values.whole(topic, payload, new Measured(time, 40)));
-                assertThat(ObjectValue.namesOf(payload))
+                assertThat(ObjectValue.namesOf(PayloadSummary.of(payload)))
                         .isEqualTo(
                                 object == null
                                         ? null

@@ -2,6 +2,7 @@ package io.hereabouts.rules.device;
 
 import io.hereabouts.rules.device.Derivation.Derived;
 import io.hereabouts.schemas.geometry.ReportedLocation;
+import io.hereabouts.schemas.json.PayloadSummary;
 import io.hereabouts.schemas.mqtt.Reading;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ final class EqualItems {
             ReportedLocation at = item.metadata().location();
             return new Content(
                     item.topic().value(),
-                    Reading.contentOf(item.payload()),
+                    PayloadSummary.of(item.payload()).content(),
                     at != null && at.time().equals(item.metadata().time())
                             ? List.of(at.location().lon(), at.location().lat())
                             : List.of());
