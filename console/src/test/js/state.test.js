@@ -14,7 +14,7 @@ describe('state.js', () => {
 
     it('should end the running subscription when a link changes it', async () => {
         update({ live: '1' });
-        await navigate(() => (location.hash = '#view=live&topic=changed&live=1'));
+        await navigate(() => (location.hash = '#view=subscribe&topic=changed&live=1'));
         assert.deepEqual([state.topic, state.live], ['changed', '']);
     });
 

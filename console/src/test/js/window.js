@@ -2,7 +2,7 @@
 
 import { JSDOM } from 'jsdom';
 
-const { window } = new JSDOM('', { url: 'http://console.example/#view=live&topic=linked&live=1' });
+const { window } = new JSDOM('', { url: 'http://console.example/#view=subscribe&topic=linked&live=1' });
 
 for (const name of ['document', 'history', 'location', 'HTMLElement', 'Node', 'Text']) globalThis[name] = window[name];
 for (const name of ['addEventListener', 'removeEventListener', 'getComputedStyle', 'matchMedia'])

@@ -993,7 +993,7 @@ class ConsolePageIT {
         browser.follow("about:blank");
         // The first link loads the page, and the second link changes only the fragment.
         for (String topic : List.of("loaded", "changed")) {
-            browser.follow(url + "#view=live&live=1&field=" + topic + "&topic=" + topic);
+            browser.follow(url + "#view=subscribe&live=1&field=" + topic + "&topic=" + topic);
             browser.sees("#field", topic);
             assertThat(browser.text("#subscribe")).isEqualTo("Subscribe");
 
@@ -1126,7 +1126,7 @@ class ConsolePageIT {
         browser.sees("#inspector .visits", "truck/9", "20 min");
 
         String inZone = "{\"neighborhood\":{\"stages\":[{\"references\":[\"zone/1\"],\"moving\":true}]}}";
-        browser.follow(url + "#view=build&range=2017-03-20/2017-03-23&json=" + URLEncoder.encode(inZone, UTF_8));
+        browser.follow(url + "#view=subscribe&range=2017-03-20/2017-03-23&json=" + URLEncoder.encode(inZone, UTF_8));
         browser.sees("aside .history", "mean 2.5, 0 to 5");
         browser.click("aside .history .options summary");
         browser.type("aside .history [name=weight]", "speed", Keys.ENTER);

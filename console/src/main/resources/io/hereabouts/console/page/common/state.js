@@ -82,9 +82,7 @@ let saving;
 // Reads the state from the URL, except for `live`, which starts a subscription with the user's credentials. A link may
 // come from anybody, so only a click may set it.
 function read() {
-    const linked = { ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(location.hash.slice(1))), live: '' };
-    // Links from version 4.1.0 name the two views that became the Subscribe view.
-    return ['build', 'live'].includes(linked.view) ? { ...linked, view: 'subscribe' } : linked;
+    return { ...DEFAULTS, ...Object.fromEntries(new URLSearchParams(location.hash.slice(1))), live: '' };
 }
 
 /** The current state of the page. All values are strings; change them only with `update` or `replace`. */
