@@ -1,10 +1,9 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.model.geofence.Event;
-import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.runtime.ops.MonotonicClock;
 import io.hereabouts.tracker.alarm.Alarm;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.rules.RuleResolver;
@@ -15,21 +14,19 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /** The metrics of a tracker process. Thread-safe. */
 final class TrackerMetrics {
 
     private final MeterRegistry registry;
     private final Map<Outcome, Counter> publications = new EnumMap<>(Outcome.class);
-    private final Map<String, Counter> events = new HashMap<>();
+    private final Map<EventKind, Counter> events = new EnumMap<>(EventKind.class);
     private final MultiGauge geofences;
     private final MultiGauge stale;
     private final MultiGauge failing;
@@ -41,10 +38,9 @@ final class TrackerMetrics {
             String tag = outcome.name().toLowerCase(Locale.ROOT);
             publications.put(outcome, registry.counter("hereabouts.tracker.publications", "outcome", tag));
         }
-        Stream.concat(
-                        Stream.of(Event.values()).map(Event::toString),
-                        Stream.of(EventTopics.SILENT, EventTopics.RESUMED, EventTopics.RAISED, EventTopics.CLEARED))
-                .forEach(name -> events.put(name, registry.counter("hereabouts.tracker.events", "event", name)));
+        for (EventKind kind : EventKind.values()) {
+            events.put(kind, registry.counter("hereabouts.tracker.events", "event", kind.toString()));
+        }
         List.of("applied", "refused").forEach(this::reloads);
         this.geofences = MultiGauge.builder("hereabouts.tracker.geofences").register(registry);
         this.stale = MultiGauge.builder("hereabouts.tracker.collection.stale").register(registry);
@@ -61,7 +57,7 @@ final class TrackerMetrics {
     }
 
     void event(TrackerEvent event) {
-        Objects.requireNonNull(events.get(event.name())).increment();
+        Objects.requireNonNull(events.get(event.kind())).increment();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import com.google.common.collect.Iterables;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -84,7 +85,9 @@ final class Tracks {
 
     private EntityTrack load(String entity, String owner, @Nullable TrackedEntity stored, long now) {
         ResolvedRules current = rules.get();
-        return new EntityTrack(entity, owner, stored, current, starts.pending(current.times()), now);
+        EntityTrack track = new EntityTrack(entity, owner, stored, current, starts.pending(current.times()), now);
+        track.endRemoved();
+        return track;
     }
 
     /**
@@ -119,9 +122,8 @@ final class Tracks {
             track.recordOpenVisits();
             track.updateContributions(timers.processed());
         }
-        List<ReplayPeriod> periods = writes || track.events().stream().anyMatch(TrackerEvent::isReplayed)
-                ? track.reportPeriods()
-                : List.of();
+        List<ReplayPeriod> periods =
+                writes || Iterables.any(track.events(), TrackerEvent::isReplayed) ? track.reportPeriods() : List.of();
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;

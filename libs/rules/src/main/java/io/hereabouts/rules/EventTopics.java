@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  */
 public final class EventTopics {
 
-    public static final String SILENT = "silent";
-    public static final String RESUMED = "resumed";
-    public static final String RAISED = "raised";
-    public static final String CLEARED = "cleared";
+    private static final String SILENT = "silent";
+    private static final String RESUMED = "resumed";
+    private static final String RAISED = "raised";
+    private static final String CLEARED = "cleared";
 
     private static final int MAX_CORRECTED_LENGTH = 500;
     private static final Set<String> WITHOUT_GEOFENCE = Set.of(SILENT, RESUMED, RAISED, CLEARED);

@@ -1,5 +1,8 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.tracker.message.TrackerEvent.concat;
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.hereabouts.model.topic.TopicFilter;
@@ -34,42 +37,29 @@ public final class EntityAlarms {
     private final Map<String, Alarm> byName;
     private final Whereabouts where;
     private final long now;
-    private final List<TrackerEvent> events;
     private final StateBudget budget;
     private final Map<String, AlarmTrack> tracks;
     private boolean changed;
 
     /**
-     * Creates a working copy of the stored alarms, and clears those whose rule or geofence has been removed.
+     * Creates a working copy of the stored alarms. Call {@link #clearRemoved} before any other step.
      *
      * @param now the time of the live events that changes of rules and geofences cause
-     * @param events receives the events
      */
     public EntityAlarms(
-            List<AlarmTrack> stored,
-            Map<String, Alarm> byName,
-            Whereabouts where,
-            long now,
-            List<TrackerEvent> events,
-            StateBudget budget) {
+            List<AlarmTrack> stored, Map<String, Alarm> byName, Whereabouts where, long now, StateBudget budget) {
         this.byName = byName;
         this.where = where;
         this.now = now;
-        this.events = events;
         this.budget = budget;
         this.tracks = new LinkedHashMap<>();
         stored.forEach(track -> tracks.put(track.getRule(), track));
-        reconcile(where.isFixed() ? TrackerEvent.CHANGED : TrackerEvent.REMOVED);
-        if (where.rules().areStored()) {
-            changed |= tracks.keySet().retainAll(byName.keySet());
-        }
     }
 
     private EntityAlarms(EntityAlarms all, Predicate<AlarmRule> isSelected) {
         this.byName = Maps.filterValues(all.byName, alarm -> isSelected.test(alarm.rule()));
         this.where = all.where;
         this.now = all.now;
-        this.events = all.events;
         this.budget = all.budget;
         this.tracks = all.tracks;
     }
@@ -90,14 +80,23 @@ public final class EntityAlarms {
         });
     }
 
+    /** Clears the alarms whose rule or geofence has been removed. */
+    public List<TrackerEvent> clearRemoved() {
+        List<TrackerEvent> events = reconcile(where.isFixed() ? TrackerEvent.CHANGED : TrackerEvent.REMOVED);
+        if (where.rules().areStored()) {
+            changed |= tracks.keySet().retainAll(byName.keySet());
+        }
+        return events;
+    }
+
     /** Clears the alarms whose visits have just ended without a message, for the given reason. */
-    public void reconcile(String reason) {
-        changeAll((rule, open) -> open.closeObsolete(rule, reason, null));
+    public List<TrackerEvent> reconcile(String reason) {
+        return changeAll((rule, open) -> open.closeObsolete(rule, reason, null));
     }
 
     /** Clears the alarms that messages on some topic names have raised, and drops those that are pending. */
-    public void removeTopics(Predicate<String> isRemoved) {
-        changeAll((rule, open) -> open.closeTopics(isRemoved));
+    public List<TrackerEvent> removeTopics(Predicate<String> isRemoved) {
+        return changeAll((rule, open) -> open.closeTopics(isRemoved));
     }
 
     private interface Change {
@@ -106,17 +105,22 @@ public final class EntityAlarms {
     }
 
     /** Applies a change to the live alarms of each rule, and to the alarms after its newest replayed messages. */
-    private void changeAll(Change change) {
-        tracks.replaceAll((name, track) ->
-                track.getAlarms().isEmpty() && newestReplayed(track).isEmpty() ? track : changed(track, change));
+    private List<TrackerEvent> changeAll(Change change) {
+        // Replacing the value of a key does not disturb the iteration.
+        return ofEach(
+                tracks.values(),
+                track -> track.getAlarms().isEmpty() && newestReplayed(track).isEmpty()
+                        ? List.of()
+                        : change(track, change));
     }
 
-    private AlarmTrack changed(AlarmTrack track, Change change) {
+    private List<TrackerEvent> change(AlarmTrack track, Change change) {
         String name = track.getRule();
         AlarmRule rule = ruleOf(track);
         OpenAlarms open = open(track, Math.max(now, track.getTime()), where.now(rule));
         change.apply(rule, open);
         changed |= open.hasChanged();
+        List<TrackerEvent> events = open.takeEvents();
         List<ReplayedAlarms> spans = new ArrayList<>(track.getReplayed());
         if (!spans.isEmpty()) {
             ReplayedAlarms newest = spans.removeLast();
@@ -124,22 +128,25 @@ public final class EntityAlarms {
             OpenAlarms ofSpan = openReplayed(name, newest, newest.getTime(), place);
             change.apply(rule, ofSpan);
             changed |= ofSpan.hasChanged();
+            events = concat(events, ofSpan.takeEvents());
             spans.add(new ReplayedAlarms(
                     newest.getSince(), newest.getTime(), ofSpan.toRecords(), newest.getTopics(), newest.getReplay()));
         }
-        return new AlarmTrack(name, track.getTime(), open.toRecords(), track.getTopics(), track.getGaps(), spans);
+        tracks.put(
+                name,
+                new AlarmTrack(name, track.getTime(), open.toRecords(), track.getTopics(), track.getGaps(), spans));
+        return events;
     }
 
     /** Returns a working copy of the live alarms of a track, for events at this time and place. */
     OpenAlarms open(AlarmTrack track, long time, Place place) {
-        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, events, budget);
+        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, budget);
         return new OpenAlarms(track.getRule(), track.getAlarms(), occasion);
     }
 
     /** Returns a working copy of the alarms at the end of a replayed span, for events at this time and place. */
     OpenAlarms openReplayed(String rule, ReplayedAlarms span, long time, Place place) {
-        return new OpenAlarms(
-                rule, span.getAlarms(), new Occasion(where, time, place, /* isReplayed= */ true, events, budget));
+        return new OpenAlarms(rule, span.getAlarms(), new Occasion(where, time, place, /* isReplayed= */ true, budget));
     }
 
     /** Returns the alarms of the current rules, in the order of their document. */
@@ -185,11 +192,6 @@ public final class EntityAlarms {
         return now;
     }
 
-    /** Returns the list that receives all events of the entity. */
-    public List<TrackerEvent> events() {
-        return events;
-    }
-
     /** Returns whether the last live message that a rule has tested on a topic name had this device time. */
     public boolean hasTestedAt(String topic, long time) {
         int hash = AlarmTopics.hashOf(topic);
@@ -205,12 +207,13 @@ public final class EntityAlarms {
                 : track;
     }
 
-    /** Stores the live alarms and the gaps of a rule, if they have changed. */
-    void update(AlarmTrack track, OpenAlarms open, List<AlarmGap> gaps) {
+    /** Stores the live alarms and the gaps of a rule, if they have changed. Returns the events of these alarms. */
+    List<TrackerEvent> update(AlarmTrack track, OpenAlarms open, List<AlarmGap> gaps) {
         if (open.hasChanged() || !gaps.equals(track.getGaps())) {
             put(new AlarmTrack(
                     track.getRule(), track.getTime(), open.toRecords(), track.getTopics(), gaps, track.getReplayed()));
         }
+        return open.takeEvents();
     }
 
     void put(AlarmTrack track) {

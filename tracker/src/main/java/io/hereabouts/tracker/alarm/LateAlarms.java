@@ -1,7 +1,6 @@
 package io.hereabouts.tracker.alarm;
 
 import com.google.common.collect.Iterables;
-import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -10,7 +9,9 @@ import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.alarm.OpenAlarms.Occasion;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Gaps;
+import io.hereabouts.tracker.message.LateEvents;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
@@ -35,13 +36,14 @@ public final class LateAlarms {
     private final EntityAlarms alarms;
     private final LiveAlarms live;
     private final Whereabouts where;
-    private final List<TrackerEvent> events;
+    private final LateEvents batch;
 
-    public LateAlarms(EntityAlarms alarms) {
+    /** @param batch receives the events, because a later message of the batch can take them back */
+    public LateAlarms(EntityAlarms alarms, LateEvents batch) {
         this.alarms = alarms;
         this.live = new LiveAlarms(alarms);
         this.where = alarms.where();
-        this.events = alarms.events();
+        this.batch = batch;
     }
 
     /**
@@ -120,7 +122,7 @@ public final class LateAlarms {
                     Place place = where.earlier(rule, topics.time(), fix);
                     advance(alarm, topics.time(), place);
                     if (!place.isElsewhere()) {
-                        live.test(alarm, message, topics, place, /* isLatestFix= */ false);
+                        batch.addAll(live.test(alarm, message, topics, place, /* isLatestFix= */ false));
                     }
                 } else {
                     applyInGap(alarm, message, topics, /* matches= */ true);
@@ -156,7 +158,7 @@ public final class LateAlarms {
             OpenAlarms open = alarms.open(track, time, place);
             open.raiseOverdue(alarm.rule());
             open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, null);
-            alarms.update(track, open, track.getGaps());
+            batch.addAll(alarms.update(track, open, track.getGaps()));
         }
     }
 
@@ -179,8 +181,7 @@ public final class LateAlarms {
             return;
         }
         Place place = where.earlier(alarm.rule(), time, Whereabouts.fixOf(message.report()));
-        List<TrackerEvent> caused = new ArrayList<>();
-        OpenAlarms open = openBefore(gap, alarm.rule(), time, place, caused);
+        OpenAlarms open = openBefore(gap, alarm.rule(), time, place);
         open.raiseOverdue(alarm.rule());
         open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, matches ? message.payload() : null);
         if (!place.isElsewhere()
@@ -189,34 +190,30 @@ public final class LateAlarms {
             return;
         }
         // The live alarms have already reported the changes of rules and geofences.
-        caused.removeIf(
-                event -> event.payload().path(TrackerEvent.REASON).asText().equals(TrackerEvent.REMOVED));
+        List<TrackerEvent> caused = open.takeEvents().stream()
+                .filter(event ->
+                        !event.payload().path(TrackerEvent.REASON).asText().equals(TrackerEvent.REMOVED))
+                .toList();
         AlarmTrack track = alarms.trackOf(alarm);
         List<AlarmGap> gaps = new ArrayList<>(track.getGaps());
         GAPS.remove(gaps, gap, alarms.budget());
         Gap bounds = gap.getBounds();
-        Gap rest = Gaps.fill(bounds, time, message.report().appendedAt(), caused, events);
-        GAPS.add(
-                gaps,
-                new AlarmGap(rest, gap.getTopic(), open.toRecords(), gap.getAfter()),
-                track.getTime(),
-                alarms.budget());
+        Gap rest = batch.add(Gaps.fill(bounds, time, message.report().appendedAt(), caused));
+        List<OpenAlarm> after = open.toRecords();
+        long now = track.getTime();
+        GAPS.add(gaps, new AlarmGap(rest, gap.getTopic(), after, gap.getAfter()), now, alarms.budget());
         if (Gaps.isGap(bounds.getSince(), time)) {
             Gap start = Gaps.beforeLate(bounds.getSince(), time, caused);
-            GAPS.add(
-                    gaps,
-                    new AlarmGap(start, gap.getTopic(), gap.getBefore(), open.toRecords()),
-                    track.getTime(),
-                    alarms.budget());
+            GAPS.add(gaps, new AlarmGap(start, gap.getTopic(), gap.getBefore(), after), now, alarms.budget());
         }
-        alarms.put(new AlarmTrack(
-                track.getRule(), track.getTime(), track.getAlarms(), track.getTopics(), gaps, track.getReplayed()));
+        alarms.put(
+                new AlarmTrack(track.getRule(), now, track.getAlarms(), track.getTopics(), gaps, track.getReplayed()));
     }
 
-    /** Returns a working copy of the alarms at the start of a gap, whose events go to {@code caused}. */
-    private OpenAlarms openBefore(AlarmGap gap, AlarmRule rule, long time, Place place, List<TrackerEvent> caused) {
+    /** Returns a working copy of the alarms at the start of a gap. */
+    private OpenAlarms openBefore(AlarmGap gap, AlarmRule rule, long time, Place place) {
         // These alarms count for the stored state only when their gap is added.
-        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, caused, new StateBudget(null));
+        Occasion occasion = new Occasion(where, time, place, /* isReplayed= */ false, new StateBudget(null));
         return new OpenAlarms(rule.name(), gap.getBefore(), occasion);
     }
 
@@ -264,32 +261,22 @@ public final class LateAlarms {
         List<OpenAlarm> after = new ArrayList<>(gap.getAfter());
         for (OpenAlarm late : gap.getBefore()) {
             int index = Iterables.indexOf(after, next -> next.getGeofence().equals(late.getGeofence()));
-            int raised = indexOfRaised(rule, bounds, late);
-            if (late.getPending() != null || index < 0 || raised < 0) {
+            TrackerEvent raised = batch.lastIn(bounds, EventKind.RAISED, rule.name(), late.getGeofence());
+            if (late.getPending() != null || index < 0 || raised == null) {
                 continue;
             }
             if (after.get(index).getPending() == null) {
-                bounds = Gaps.withdraw(bounds, events, raised);
+                bounds = batch.withdraw(bounds, raised);
             } else if (present.continues(late.getGeofence(), bounds.getUntil())) {
                 after.set(index, late);
                 if (present.adopt(late)) {
-                    events.get(raised).markPresent();
+                    raised.markPresent();
                 } else {
-                    events.remove(raised);
+                    batch.remove(raised);
                 }
             }
         }
         return new AlarmGap(bounds, gap.getTopic(), gap.getBefore(), after);
-    }
-
-    /** Returns the index of the unpublished event that has raised an alarm in a gap; -1 if there is none. */
-    private int indexOfRaised(AlarmRule rule, Gap gap, OpenAlarm late) {
-        return Gaps.lastLate(
-                events,
-                gap,
-                event -> event.name().equals(EventTopics.RAISED)
-                        && event.payload().path("rule").asText().equals(rule.name())
-                        && event.geofence().equals(late.getGeofence()));
     }
 
     /** Settles the selected gaps, which must not be settled yet. The next gap can be selected as a result. */
@@ -321,7 +308,7 @@ public final class LateAlarms {
             return gap;
         }
         AlarmRule rule = alarm.rule();
-        OpenAlarms following = openBefore(next, rule, end, Place.UNKNOWN, new ArrayList<>());
+        OpenAlarms following = openBefore(next, rule, end, Place.UNKNOWN);
         Set<String> continued = gap.getAfter().stream()
                 .filter(each -> each.getPending() != null && following.continues(each.getGeofence(), end))
                 .map(OpenAlarm::getGeofence)
@@ -329,14 +316,14 @@ public final class LateAlarms {
         following.backdate(gap.getBefore(), end);
         for (OpenAlarm late : gap.getBefore()) {
             if (late.getPending() == null && continued.contains(late.getGeofence())) {
-                int raised = indexOfRaised(rule, gap.getBounds(), late);
-                if (raised < 0) {
+                TrackerEvent raised = batch.lastIn(gap.getBounds(), EventKind.RAISED, rule.name(), late.getGeofence());
+                if (raised == null) {
                     // The event has been published, so this gap must also end the alarm.
                     continued.remove(late.getGeofence());
                 } else if (following.adopt(late)) {
-                    events.get(raised).markLate(next.getBounds().getUntil());
+                    raised.markLate(next.getBounds().getUntil());
                 } else {
-                    events.remove(raised);
+                    batch.remove(raised);
                 }
             }
         }
@@ -364,11 +351,9 @@ public final class LateAlarms {
     /** Applies the message after a gap once more, because no further late message is expected. */
     private AlarmGap settle(AlarmRule rule, AlarmGap filled, OpenAlarms present) {
         long end = filled.getBounds().getUntil();
-        List<TrackerEvent> caused = new ArrayList<>();
-        OpenAlarms late = openBefore(filled, rule, end, Place.UNKNOWN, caused);
+        OpenAlarms late = openBefore(filled, rule, end, Place.UNKNOWN);
         late.raiseOverdue(rule);
-        Gap bounds = Gaps.fill(filled.getBounds(), filled.getBounds().getSince(), end, caused, events);
-        caused.clear();
+        Gap bounds = batch.add(Gaps.fill(filled.getBounds(), filled.getBounds().getSince(), end, late.takeEvents()));
         AlarmGap gap =
                 join(rule, new AlarmGap(bounds, filled.getTopic(), late.toRecords(), filled.getAfter()), present);
         // A pending alarm that is no longer open will never be cleared by a live message.
@@ -377,7 +362,8 @@ public final class LateAlarms {
                 .toList();
         late.endGap(after);
         present.backdate(gap.getBefore(), end);
-        return new AlarmGap(Gaps.settle(gap.getBounds(), caused, events), gap.getTopic(), gap.getBefore(), after);
+        Gap settled = batch.add(Gaps.settle(gap.getBounds(), late.takeEvents()));
+        return new AlarmGap(settled, gap.getTopic(), gap.getBefore(), after);
     }
 
     /** Settles the gaps into which no late message has arrived for a while by the end of the uptime. */

@@ -1,5 +1,7 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmGap;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -33,23 +35,23 @@ public final class LiveAlarms {
      *
      * @param isLatestFix whether the message has become the last fix of the trip
      */
-    public void apply(MessageContent message, boolean isLatestFix) {
+    public List<TrackerEvent> apply(MessageContent message, boolean isLatestFix) {
         Report report = message.report();
-        for (Alarm alarm : alarms.onMessages()) {
+        return ofEach(alarms.onMessages(), alarm -> {
             AlarmTrack track = alarms.trackOf(alarm);
             boolean matches = alarm.rule().topic().matches(report.topic());
-            if (matches || !track.getAlarms().isEmpty()) {
-                AlarmTopics topics = AlarmTopics.of(track, report);
-                Place place = where.now(alarm.rule());
-                if (matches && isCurrent(alarm.rule(), report, topics)) {
-                    test(alarm, message, topics, place, isLatestFix);
-                } else {
-                    OpenAlarms open = alarms.open(track, topics.time(), place);
-                    open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, null);
-                    alarms.update(track, open, track.getGaps());
-                }
+            if (!matches && track.getAlarms().isEmpty()) {
+                return List.of();
             }
-        }
+            AlarmTopics topics = AlarmTopics.of(track, report);
+            Place place = where.now(alarm.rule());
+            if (matches && isCurrent(alarm.rule(), report, topics)) {
+                return test(alarm, message, topics, place, isLatestFix);
+            }
+            OpenAlarms open = alarms.open(track, topics.time(), place);
+            open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, null);
+            return alarms.update(track, open, track.getGaps());
+        });
     }
 
     /**
@@ -76,23 +78,21 @@ public final class LiveAlarms {
     }
 
     /** Clears the alarms at the geofences that the entity has left, and tests a message at a place. */
-    void test(Alarm alarm, MessageContent message, AlarmTopics topics, Place place, boolean isLatestFix) {
+    List<TrackerEvent> test(Alarm alarm, MessageContent message, AlarmTopics topics, Place place, boolean isLatestFix) {
         AlarmTrack track = alarms.trackOf(alarm);
-        List<TrackerEvent> events = alarms.events();
-        int firstEvent = events.size();
         OpenAlarms open = alarms.open(track, topics.time(), place);
         open.closeObsolete(alarm.rule(), OpenAlarms.LEFT, message.payload());
         // A message from where the rule does not apply has a result too, and so can be the end of a gap.
         boolean isTested = place.isElsewhere() || open.test(alarm, message, topics, isLatestFix);
         if (!isTested || message.report().isWill()) {
-            alarms.update(track, open, track.getGaps());
-            return;
+            return alarms.update(track, open, track.getGaps());
         }
+        List<TrackerEvent> events = open.takeEvents();
         List<OpenAlarm> after = open.toRecords();
-        List<AlarmGap> gaps =
-                LateAlarms.gapsAfter(track, topics, after, events.subList(firstEvent, events.size()), alarms.budget());
+        List<AlarmGap> gaps = LateAlarms.gapsAfter(track, topics, after, events, alarms.budget());
         long time = Math.max(track.getTime(), topics.time());
         alarms.put(new AlarmTrack(track.getRule(), time, after, topics.after(), gaps, track.getReplayed()));
+        return events;
     }
 
     /**
@@ -101,20 +101,21 @@ public final class LiveAlarms {
      * @param eventTime the time of the message that is applied next, or {@link Uptime#NEVER}. An alarm that is due
      *     only after that time stays pending, so that a delayed message can still prevent it.
      */
-    public void fireTimers(Uptime uptime, long eventTime) {
-        for (Alarm alarm : alarms.all()) {
+    public List<TrackerEvent> fireTimers(Uptime uptime, long eventTime) {
+        return ofEach(alarms.all(), alarm -> {
             AlarmRule rule = alarm.rule();
             AlarmTrack track = alarms.trackOf(alarm);
             List<OpenAlarm> due = track.getAlarms().stream()
                     .filter(each -> due(rule, each, uptime) <= uptime.until())
                     .filter(each -> each.getSince() + rule.forMillis() <= eventTime)
                     .toList();
-            if (!due.isEmpty()) {
-                OpenAlarms open = alarms.open(track, alarms.now(), where.now(rule));
-                due.forEach(each -> open.raiseByTimer(rule, each, rule.testsState() ? due(rule, each, uptime) : 0));
-                alarms.update(track, open, track.getGaps());
+            if (due.isEmpty()) {
+                return List.of();
             }
-        }
+            OpenAlarms open = alarms.open(track, alarms.now(), where.now(rule));
+            due.forEach(each -> open.raiseByTimer(rule, each, rule.testsState() ? due(rule, each, uptime) : 0));
+            return alarms.update(track, open, track.getGaps());
+        });
     }
 
     /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.alarm;
 
-import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
@@ -13,6 +12,7 @@ import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.alarm.Whereabouts.Scope;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.message.CopiedPayload;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one rule raises and clears its alarms for one entity, and emits their events. A rule with a collection
+ * Decides when one rule raises and clears its alarms for one entity, and creates their events. A rule with a collection
  * has a separate alarm for each geofence. An alarm is <em>pending</em> while its condition has held for less than the
  * rule's {@code for}, and <em>open</em> while it is pending or raised. Its events alternate between {@code raised} and
  * {@code cleared}.
@@ -62,19 +62,13 @@ final class OpenAlarms {
      *
      * @param time the event time of the message or the change
      * @param place where the entity is at that time
-     * @param events receives the events
      */
-    record Occasion(
-            Whereabouts where,
-            long time,
-            Place place,
-            boolean isReplayed,
-            List<TrackerEvent> events,
-            StateBudget budget) {}
+    record Occasion(Whereabouts where, long time, Place place, boolean isReplayed, StateBudget budget) {}
 
     private final String rule;
     private final Occasion occasion;
     private final Map<String, OpenAlarm> byGeofence = new LinkedHashMap<>();
+    private List<TrackerEvent> events = List.of();
     private boolean changed;
 
     OpenAlarms(String rule, List<OpenAlarm> stored, Occasion occasion) {
@@ -334,7 +328,7 @@ final class OpenAlarms {
     }
 
     private void raise(OpenAlarm open, long time, @Nullable CopiedPayload payload) {
-        TrackerEvent event = emit(EventTopics.RAISED, open, time);
+        TrackerEvent event = emit(EventKind.RAISED, open, time);
         put(open, event.time(), null, open.getHolders());
         if (payload != null) {
             payload.addTo(event);
@@ -351,7 +345,7 @@ final class OpenAlarms {
         occasion.budget.release(StateBudget.bytesOfAlarm(rule, byGeofence.remove(open.getGeofence())));
         changed = true;
         if (open.getPending() == null) {
-            TrackerEvent event = emit(EventTopics.CLEARED, open, occasion.time);
+            TrackerEvent event = emit(EventKind.CLEARED, open, occasion.time);
             if (reason != null) {
                 event.payload().put(TrackerEvent.REASON, reason);
             }
@@ -386,17 +380,25 @@ final class OpenAlarms {
         return true;
     }
 
-    private TrackerEvent emit(String name, OpenAlarm open, long time) {
+    private TrackerEvent emit(EventKind kind, OpenAlarm open, long time) {
         TrackerEvent event = TrackerEvent.ofAlarm(
-                name, occasion.where.entity(), rule, open, Math.max(time, open.getSince()), occasion.place.fix());
+                kind, occasion.where.entity(), rule, open, Math.max(time, open.getSince()), occasion.place.fix());
         if (occasion.isReplayed) {
             event.payload().put(TrackerEvent.REPLAYED, true);
             if (TrackerTopics.isAggregate(open.getTopic())) {
                 event.payload().put(TrackerTopics.RECORDED, false);
             }
         }
-        occasion.events.add(event);
+        events = events.isEmpty() ? new ArrayList<>() : events;
+        events.add(event);
         return event;
+    }
+
+    /** Returns the events of the changes since the last call. */
+    List<TrackerEvent> takeEvents() {
+        List<TrackerEvent> taken = events;
+        events = List.of();
+        return taken;
     }
 
     boolean hasChanged() {

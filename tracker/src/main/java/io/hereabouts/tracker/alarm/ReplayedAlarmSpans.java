@@ -1,5 +1,7 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import com.google.common.primitives.Longs;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmTopic;
@@ -13,6 +15,7 @@ import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.ReplayedSpans;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -46,16 +49,14 @@ public final class ReplayedAlarmSpans {
      *
      * @param values the replayed values, including those of the message
      */
-    public void apply(MessageContent message, Values values) {
-        for (Alarm alarm : alarms.all()) {
-            apply(alarm, message, values);
-        }
+    public List<TrackerEvent> apply(MessageContent message, Values values) {
+        return ofEach(alarms.all(), alarm -> apply(alarm, message, values));
     }
 
     /** Tests the alarms on the state at the end of the newest replay, because their rules may have changed since. */
-    public void testNewest(Values values) {
+    public List<TrackerEvent> testNewest(Values values) {
         ReplayedTrip trip = alarms.where().replayed().newest();
-        for (Alarm alarm : alarms.onState()) {
+        return ofEach(alarms.onState(), alarm -> {
             AlarmRule rule = alarm.rule();
             AlarmTrack track = alarms.trackOf(alarm);
             int index = track.getReplayed().size() - 1;
@@ -64,19 +65,21 @@ public final class ReplayedAlarmSpans {
                     values.onTopics(rule.topic()::matches).newestTime().orElse(0),
                     trip != null && rule.readsPlace() ? trip.getFix().getTime() : 0);
             TestedState state = new TestedState(values, rule, alarms.where(), time, budget);
-            if (!state.isEmpty()) {
-                ReplayedAlarms before = spanAt(track, index, time);
-                Place place = alarms.where().replayedAt(rule, time, null);
-                OpenAlarms open = alarms.openReplayed(rule.name(), before, time, place);
-                open.test(alarm, state, OptionalLong.of(time));
-                if (open.hasChanged()) {
-                    addSpan(
-                            track,
-                            index,
-                            new ReplayedAlarms(time, time, open.toRecords(), before.getTopics(), before.getReplay()));
-                }
+            if (state.isEmpty()) {
+                return List.of();
             }
-        }
+            ReplayedAlarms before = spanAt(track, index, time);
+            Place place = alarms.where().replayedAt(rule, time, null);
+            OpenAlarms open = alarms.openReplayed(rule.name(), before, time, place);
+            open.test(alarm, state, OptionalLong.of(time));
+            if (open.hasChanged()) {
+                addSpan(
+                        track,
+                        index,
+                        new ReplayedAlarms(time, time, open.toRecords(), before.getTopics(), before.getReplay()));
+            }
+            return open.takeEvents();
+        });
     }
 
     private ReplayedAlarms spanAt(AlarmTrack track, int index, long time) {
@@ -112,7 +115,7 @@ public final class ReplayedAlarmSpans {
         return new AlarmTopics(span.getTopics(), AlarmTopics.hashOf(report.topic()), time, /* hasDeviceTime= */ true);
     }
 
-    private void apply(Alarm alarm, MessageContent message, Values values) {
+    private List<TrackerEvent> apply(Alarm alarm, MessageContent message, Values values) {
         Report report = message.report();
         StateFix fix = Whereabouts.fixOf(report);
         long time = fix == null ? report.reading().time() : fix.getTime();
@@ -124,7 +127,7 @@ public final class ReplayedAlarmSpans {
         boolean isConcerned =
                 matches || (state != null && fix != null && alarm.rule().readsPlace());
         if (time < before.getTime() || (!isConcerned && before.getAlarms().isEmpty())) {
-            return;
+            return List.of();
         }
         Place place = alarms.where().replayedAt(alarm.rule(), time, fix);
         OpenAlarms open = alarms.openReplayed(track.getRule(), before, time, place);
@@ -138,6 +141,7 @@ public final class ReplayedAlarmSpans {
             List<AlarmTopic> recent = isTested ? topics.after() : before.getTopics();
             addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), recent, replay));
         }
+        return open.takeEvents();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.hereabouts.tracker.alarm;
 
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.StateFix;
@@ -7,6 +9,7 @@ import io.hereabouts.schemas.expression.AlarmCondition;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
 import io.hereabouts.tracker.message.Report;
+import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
 import java.util.List;
@@ -43,31 +46,28 @@ public final class StateAlarms {
     }
 
     /** Tests the rules that a live message concerns, after its payload and its fix have been applied. */
-    public void afterMessage(Report report) {
-        for (Alarm alarm : alarms.onState()) {
-            AlarmRule rule = alarm.rule();
-            boolean hasMoved = rule.readsPlace() && report.fix() != null;
-            if (hasMoved || rule.topic().matches(report.topic())) {
-                long present =
-                        Math.max(report.appendedAt(), alarms.trackOf(alarm).getTime());
-                test(alarm, present, present, /* isMessage= */ true);
-            }
-        }
+    public List<TrackerEvent> afterMessage(Report report) {
         testedAt = Math.max(testedAt, report.appendedAt());
+        return ofEach(alarms.onState(), alarm -> {
+            AlarmRule rule = alarm.rule();
+            boolean isConcerned =
+                    (rule.readsPlace() && report.fix() != null) || rule.topic().matches(report.topic());
+            long present = Math.max(report.appendedAt(), alarms.trackOf(alarm).getTime());
+            return isConcerned ? test(alarm, present, present, /* isMessage= */ true) : List.of();
+        });
     }
 
     /**
      * Tests the conditions on {@code time} for the last quarter of an hour before a message, if the entity's last
      * message came before it. During a backlog, the message can be applied before the timer for that time has fired.
      */
-    public void beforeMessage(Report report) {
+    public List<TrackerEvent> beforeMessage(Report report) {
         long quarter = quarterOf(report.appendedAt());
-        for (Alarm alarm : alarms.onState()) {
+        return ofEach(alarms.onState(), alarm -> {
             long last = alarms.trackOf(alarm).getTime();
-            if (alarm.rule().readsTime() && last > 0 && last < quarter) {
-                test(alarm, quarter, quarter, /* isMessage= */ false);
-            }
-        }
+            boolean isDue = alarm.rule().readsTime() && last > 0 && last < quarter;
+            return isDue ? test(alarm, quarter, quarter, /* isMessage= */ false) : List.of();
+        });
     }
 
     /**
@@ -76,27 +76,26 @@ public final class StateAlarms {
      * @param present the time up to which the entity's messages have been applied, which lags during a backlog; 0 if it
      *     is not known yet. Conditions on {@code time} then wait for {@link #nextDue}.
      */
-    public void testAll(long present) {
-        for (Alarm alarm : alarms.onState()) {
-            if (present > 0 || !alarm.rule().readsTime()) {
-                long time = Math.max(present, alarms.trackOf(alarm).getTime());
-                test(alarm, time, Math.max(time, alarms.now()), /* isMessage= */ false);
-            }
-        }
+    public List<TrackerEvent> testAll(long present) {
         testedAt = Math.max(testedAt, present);
+        return ofEach(alarms.onState(), alarm -> {
+            long time = Math.max(present, alarms.trackOf(alarm).getTime());
+            boolean waits = present <= 0 && alarm.rule().readsTime();
+            return waits ? List.of() : test(alarm, time, Math.max(time, alarms.now()), /* isMessage= */ false);
+        });
     }
 
     /** Repeats the last {@link #testAll}, because a visit has ended since. */
-    public void testAllAgain() {
-        testAll(testedAt);
+    public List<TrackerEvent> testAllAgain() {
+        return testAll(testedAt);
     }
 
-    private void test(Alarm alarm, long present, long eventTime, boolean isMessage) {
+    private List<TrackerEvent> test(Alarm alarm, long present, long eventTime, boolean isMessage) {
         AlarmRule rule = alarm.rule();
         AlarmTrack track = alarms.trackOf(alarm);
         TestedState state = new TestedState(values.get(), rule, where, present, budget);
         if (state.isEmpty() && track.getAlarms().isEmpty()) {
-            return;
+            return List.of();
         }
         Place place = where.now(rule);
         OpenAlarms open = alarms.open(track, eventTime, place);
@@ -110,6 +109,7 @@ public final class StateAlarms {
             alarms.put(
                     new AlarmTrack(rule.name(), present, open.toRecords(), List.of(), List.of(), track.getReplayed()));
         }
+        return open.takeEvents();
     }
 
     /** Returns the event time of the newest value or fix that a rule reads, by which its {@code for} counts. */

@@ -215,8 +215,9 @@ final class EntityReplays {
 
     /** Extends the period of the active replay to an event on the way from the trip that it continues. */
     void include(long time) {
-        AppliedReplay active = replays.getLast();
-        if (time < active.getSince() && idAt(time).equals(active.getId())) {
+        AppliedReplay active = replays.isEmpty() ? null : replays.getLast();
+        if (active != null && time < active.getSince() && idAt(time).equals(active.getId())) {
+            replays = new ArrayList<>(replays);
             replays.set(
                     replays.size() - 1,
                     AppliedReplay.newBuilder(active).setSince(time).build());

@@ -77,8 +77,7 @@ public final class EntityTrack {
     private boolean changed;
 
     /**
-     * Creates a working copy of the stored state, and removes the geofence visits, timers and alarms that the current
-     * rules no longer define.
+     * Creates a working copy of the stored state. Call {@link #endRemoved} before any other step.
      *
      * @param owner the sender of the entity's first publication, against whose shares the entity counts
      * @param stored the stored state, or null for a new entity
@@ -99,20 +98,20 @@ public final class EntityTrack {
         this.where = whereabouts(entity, stored, resolved, pending, now);
         RuleSet document = resolved.geofences().document();
         List<SilenceRule> silenceRules = pending.silenceRulesFor(stored, document.silenceRules());
-        this.silence = new SilenceTimers(entity, stored, document, silenceRules, resolved.members(), now, events);
+        this.silence = new SilenceTimers(entity, stored, document, silenceRules, resolved.members(), now);
         this.values = new EntityValues(stored, silence.hasOwnLiveMessages(), budget::reach);
         this.alarms = new EntityAlarms(
                 stored == null ? List.of() : stored.getAlarmTracks(),
                 pending.alarmsFor(stored, resolved.alarms()),
                 where,
                 now,
-                events,
                 budget);
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
-        this.live = new LiveTimeline(values, silence, alarms, late, stored == null ? null : stored.getWaitingFix());
+        this.live = new LiveTimeline(
+                values, silence, alarms, late, stored == null ? null : stored.getWaitingFix(), this::emit);
         this.replays = new EntityReplays(stored == null ? List.of() : stored.getReplays(), values, alarms);
-        this.replayed =
-                new ReplayedTimeline(values, alarms, replays, stored == null ? null : stored.getWaitingReplayedFix());
+        this.replayed = new ReplayedTimeline(
+                values, alarms, replays, stored == null ? null : stored.getWaitingReplayedFix(), this::emit);
         this.contributions = new Contributions(
                 entity,
                 stored == null ? List.of() : stored.getContributions(),
@@ -125,16 +124,28 @@ public final class EntityTrack {
     private Whereabouts whereabouts(
             String entity, @Nullable TrackedEntity stored, ResolvedRules resolved, PendingRules pending, long now) {
         CollectionRules rules = resolved.geofences().withPending(pending.collections());
-        GeofenceVisits visits = GeofenceVisits.live(entity, owner, now, events, budget);
+        GeofenceVisits visits = GeofenceVisits.live(entity, owner, now, budget);
         Trip trip = stored == null
                 ? new Trip(rules, visits, null, null, List.of())
                 : new Trip(rules, visits, stored.getFix(), fixTopicOf(stored), stored.getTracks());
         LateFixes gaps = new LateFixes(rules, visits, trip, stored == null ? List.of() : stored.getTripGaps());
         ReplayedTrips trips = new ReplayedTrips(
                 rules,
-                GeofenceVisits.replayed(entity, owner, events, budget),
+                GeofenceVisits.replayed(entity, owner, budget),
                 stored == null ? List.of() : stored.getReplayedTrips());
         return new Whereabouts(entity, rules, resolved.world(), trip, gaps, trips);
+    }
+
+    /** Ends the geofence visits and the alarms that the current rules no longer define. */
+    public void endRemoved() {
+        emit(where.live().exitRemoved());
+        emit(alarms.clearRemoved());
+    }
+
+    private void emit(List<TrackerEvent> caused) {
+        if (!caused.isEmpty()) {
+            events.addAll(caused);
+        }
     }
 
     /** Returns the topic name of the last live fix. For a record of version 2.0.0, it is found by the fix's time. */
@@ -184,7 +195,7 @@ public final class EntityTrack {
         }
         Outcome outcome = report.isLive() ? live.apply(message) : replayed.apply(message);
         if (isFirst) {
-            silence.reconcile(where.live().fix());
+            emit(silence.reconcile(where.live().fix()));
         }
         return message.hasSkippedTests() || live.hasSkippedTests() ? Outcome.DEAD_LETTER : outcome;
     }
@@ -194,9 +205,9 @@ public final class EntityTrack {
      * publish the events, and delete the state.
      */
     public void remove() {
-        late.endUploadEarly();
-        alarms.removeTopics(topic -> true);
-        where.live().exitAll();
+        emit(late.endUploadEarly());
+        emit(alarms.removeTopics(topic -> true));
+        emit(where.live().removeFix());
     }
 
     /**
@@ -218,21 +229,21 @@ public final class EntityTrack {
         }
         if (item.last()) {
             // After a change of the item's topic name, its alarms and visits go on.
-            late.endUploadEarly();
+            emit(late.endUploadEarly());
             if (values.live().on(item.topic()) == null) {
                 endTopic(item.topic());
             } else {
                 // Somebody else uses the topic name too, so only the alarms end that need the lost values.
                 Report loss = request.asWill(item.topic(), lostFields);
-                new LiveAlarms(alarms.selectOpen())
-                        .apply(new MessageContent(loss, where::properties, values::live), /* isLatestFix= */ false);
+                emit(new LiveAlarms(alarms.selectOpen())
+                        .apply(new MessageContent(loss, where::properties, values::live), /* isLatestFix= */ false));
             }
             if (fixSources == FixSources.NONE) {
                 live.waiting().endTopic(item.topic());
-                where.live().removeFix();
+                emit(where.live().removeFix());
                 hasOwnPosition = false;
             }
-            alarms.reconcile(TrackerEvent.REMOVED);
+            emit(alarms.reconcile(TrackerEvent.REMOVED));
         }
         live.testState(Math.max(request.appendedAt(), lastHeard));
         return true;
@@ -244,14 +255,14 @@ public final class EntityTrack {
     }
 
     private void endTopic(String topic) {
-        alarms.removeTopics(topic::equals);
+        emit(alarms.removeTopics(topic::equals));
         live.waiting().endTopic(topic);
-        where.live()
+        emit(where.live()
                 .endTopic(
                         topic,
                         values.live().payloads().stream()
                                 .map(StatePayload::getTopic)
-                                .toList());
+                                .toList()));
     }
 
     /** Tests the fix that the latest state shows against the current geofences, and emits the resulting events. */
@@ -282,7 +293,7 @@ public final class EntityTrack {
     /** Like {@link #testState}, for the replayed values alone. */
     public void testReplayedState() {
         if (showsReplay()) {
-            replayed.testState();
+            emit(replayed.testState());
         }
     }
 
@@ -351,7 +362,7 @@ public final class EntityTrack {
 
     /** Emits the records for the history that say how long the open visits of replays have lasted so far. */
     public void recordOpenVisits() {
-        where.replayed().recordOpenVisits();
+        emit(where.replayed().recordOpenVisits());
     }
 
     /** Returns the periods of replays of which the history has not been told yet, and marks them as told. */

@@ -10,6 +10,7 @@ import io.hereabouts.tracker.alarm.Whereabouts;
 import io.hereabouts.tracker.geofence.LateFixes;
 import io.hereabouts.tracker.message.Gaps;
 import io.hereabouts.tracker.message.LateBuffer;
+import io.hereabouts.tracker.message.LateEvents;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StoredMessages;
@@ -35,7 +36,7 @@ final class LateTimeline {
     record Reservation(@Nullable StateFix fix, boolean isForVisits, boolean isForAlarms) {}
 
     private final Whereabouts where;
-    private final List<TrackerEvent> events;
+    private final LateEvents batch = new LateEvents();
     private final LateFixes fixes;
     private final LateAlarms alarms;
     private final LateBuffer buffer;
@@ -43,9 +44,8 @@ final class LateTimeline {
 
     LateTimeline(List<LateMessage> stored, EntityAlarms alarms) {
         this.where = alarms.where();
-        this.events = alarms.events();
         this.fixes = where.late();
-        this.alarms = new LateAlarms(alarms);
+        this.alarms = new LateAlarms(alarms, batch);
         this.buffer = new LateBuffer(where.entity(), stored, alarms.budget());
     }
 
@@ -61,10 +61,10 @@ final class LateTimeline {
                 report.isForAlarms() && alarms.reserveGaps(report));
     }
 
-    /** Adds a message to the buffer if it lies in a gap. */
-    void hold(Report report, Reservation gaps) {
+    /** Adds a message to the buffer if it lies in a gap. Returns the events of a buffer that cannot wait. */
+    List<TrackerEvent> hold(Report report, Reservation gaps) {
         if (!gaps.isForVisits && !gaps.isForAlarms) {
-            return;
+            return List.of();
         }
         if (fixes.hasCrowdedGaps() || alarms.hasCrowdedGaps()) {
             applyBuffer();
@@ -75,6 +75,7 @@ final class LateTimeline {
         if (buffer.isFull()) {
             applyBuffer();
         }
+        return batch.end();
     }
 
     /** Tests the waiting messages in their gaps, oldest first. */
@@ -85,34 +86,33 @@ final class LateTimeline {
             boolean isStray = fix != null && fixes.isStray(fix, late.topic(), buffer.fixes());
             Report report = isStray ? StoredMessages.withoutFix(late) : late;
             MessageContent message = new MessageContent(report, where::properties, () -> Values.NONE);
-            int firstEvent = events.size();
             if (report.fix() != null) {
-                fixes.applyLate(report.fix(), report.topic());
-                // Settling an earlier gap can withdraw events.
-                int first = Math.min(firstEvent, events.size());
-                where.rules().addPayloadFields(events.subList(first, events.size()), message);
+                List<TrackerEvent> caused = fixes.applyLate(report.fix(), report.topic(), batch);
+                where.rules().addPayloadFields(caused, message);
+                batch.addAll(caused);
             }
             alarms.apply(message);
-            return events.size() < MAX_EVENTS;
+            return batch.count() < MAX_EVENTS;
         });
-        fixes.endLateBatch();
+        fixes.endLateBatch(batch);
         alarms.endBatch();
     }
 
     /** Applies the messages and settles their gaps, if the device has ended its upload by the end of the uptime. */
-    void endUpload(Uptime uptime) {
+    List<TrackerEvent> endUpload(Uptime uptime) {
         if (buffer.nextDue(uptime) <= uptime.until()) {
             applyBuffer();
         }
         if (buffer.isEmpty()) {
-            fixes.settleGaps(uptime);
+            batch.addAll(fixes.settleGaps(uptime, batch));
             alarms.settleGaps(uptime);
         }
+        return batch.end();
     }
 
     /** Applies the messages and settles their gaps, without waiting for the end of the upload. */
-    void endUploadEarly() {
-        endUpload(new Uptime(List.of(), Uptime.NEVER - 1));
+    List<TrackerEvent> endUploadEarly() {
+        return endUpload(new Uptime(List.of(), Uptime.NEVER - 1));
     }
 
     /** Returns when {@link #endUpload} has work to do; {@link Uptime#NEVER} if no upload is running. */

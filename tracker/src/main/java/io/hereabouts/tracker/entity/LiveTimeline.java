@@ -11,6 +11,7 @@ import io.hereabouts.tracker.entity.WaitingFix.Admission;
 import io.hereabouts.tracker.geofence.CollectionRules;
 import io.hereabouts.tracker.geofence.GeofenceVisits;
 import io.hereabouts.tracker.geofence.LateFixes;
+import io.hereabouts.tracker.geofence.ReplayedTrips;
 import io.hereabouts.tracker.geofence.Trip;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Outcome;
@@ -20,6 +21,7 @@ import io.hereabouts.tracker.silence.SilenceTimers;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,17 +39,20 @@ final class LiveTimeline implements WaitingFix.Timeline {
     private final LiveAlarms liveAlarms;
     private final StateAlarms stateAlarms;
     private final WaitingFix waiting;
+    private final Consumer<List<TrackerEvent>> emit;
 
     LiveTimeline(
             EntityValues values,
             SilenceTimers silence,
             EntityAlarms alarms,
             LateTimeline late,
-            @Nullable StoredWaitingFix waitingFix) {
+            @Nullable StoredWaitingFix waitingFix,
+            Consumer<List<TrackerEvent>> emit) {
         this.values = values;
         this.silence = silence;
         this.alarms = alarms;
         this.late = late;
+        this.emit = emit;
         this.rules = alarms.where().rules();
         this.trip = alarms.where().live();
         this.liveAlarms = new LiveAlarms(alarms);
@@ -68,7 +73,7 @@ final class LiveTimeline implements WaitingFix.Timeline {
         Fix fix = admission == Admission.COUNTS ? report.fix() : null;
 
         // 2. Any message is a sign of life, whatever its event time. A parked device may repeat its last reading.
-        silence.onLivePublication(report.topic(), report.appendedAt(), trip.fixAfter(fix));
+        emit.accept(silence.onLivePublication(report.topic(), report.appendedAt(), trip.fixAfter(fix)));
         if (isDuplicate(report, fix)) {
             return Outcome.DUPLICATE;
         }
@@ -84,11 +89,12 @@ final class LiveTimeline implements WaitingFix.Timeline {
 
         // 6. The alarms come after the location, because an alarm can depend on a visit.
         if (report.isForAlarms()) {
-            (admission == Admission.WAITS ? new LiveAlarms(alarms.selectByPlace(false)) : liveAlarms)
-                    .apply(message, isLatestFix);
+            LiveAlarms selected =
+                    admission == Admission.WAITS ? new LiveAlarms(alarms.selectByPlace(false)) : liveAlarms;
+            emit.accept(selected.apply(message, isLatestFix));
         }
-        stateAlarms.afterMessage(report);
-        late.hold(report, reservation);
+        emit.accept(stateAlarms.afterMessage(report));
+        emit.accept(late.hold(report, reservation));
         return fix == null || isLatestFix ? Outcome.APPLIED : Outcome.LATE;
     }
 
@@ -112,12 +118,12 @@ final class LiveTimeline implements WaitingFix.Timeline {
         // A message without a fix can have overtaken this one.
         LateTimeline.Reservation reservation = late.reserveGaps(report, /* hasLateFix= */ false);
         if (report.isForAlarms()) {
-            new LiveAlarms(alarms.selectByPlace(true)).apply(message, isLatestFix);
+            emit.accept(new LiveAlarms(alarms.selectByPlace(true)).apply(message, isLatestFix));
         }
         if (isLatestFix) {
-            stateAlarms.afterMessage(report);
+            emit.accept(stateAlarms.afterMessage(report));
         }
-        late.hold(report, reservation);
+        emit.accept(late.hold(report, reservation));
     }
 
     WaitingFix waiting() {
@@ -127,15 +133,15 @@ final class LiveTimeline implements WaitingFix.Timeline {
     /** Applies a will. It is no sign of life, and its location is ignored, which dates from the client's CONNECT. */
     void applyWill(MessageContent will) {
         values.store(will.report());
-        liveAlarms.apply(will, /* isLatestFix= */ false);
-        stateAlarms.afterMessage(will.report());
+        emit.accept(liveAlarms.apply(will, /* isLatestFix= */ false));
+        emit.accept(stateAlarms.afterMessage(will.report()));
     }
 
     /** Applies the message that removes the result of an aggregate from a place. */
     void clearResult(Report report) {
         values.store(report);
-        alarms.removeTopics(report.topic()::equals);
-        stateAlarms.afterMessage(report);
+        emit.accept(alarms.removeTopics(report.topic()::equals));
+        emit.accept(stateAlarms.afterMessage(report));
     }
 
     /** Returns whether a live publication is the same {@link Reading} as the last one on its topic name. */
@@ -156,15 +162,13 @@ final class LiveTimeline implements WaitingFix.Timeline {
     private boolean move(Fix fix, MessageContent message) {
         LateFixes gaps = alarms.where().late();
         LateFixes.GapStart start = gaps.gapStart();
-        List<TrackerEvent> events = alarms.events();
-        int firstEvent = events.size();
-        boolean isLatest = trip.apply(fix, message.report().topic());
-        List<TrackerEvent> caused = events.subList(firstEvent, events.size());
-        rules.addPayloadFields(caused, message);
-        if (isLatest) {
-            gaps.addGap(start, caused);
+        Trip.Move move = trip.apply(fix, message.report().topic());
+        rules.addPayloadFields(move.events(), message);
+        if (move.isLatest()) {
+            gaps.addGap(start, move.events());
         }
-        return isLatest;
+        emit.accept(move.events());
+        return move.isLatest();
     }
 
     /** Fires the timers that were due before a message, so that dwell precedes exit during a backlog. */
@@ -174,53 +178,50 @@ final class LiveTimeline implements WaitingFix.Timeline {
         Uptime proven = uptime.provenAt(report.appendedAt());
         waiting.fire(proven);
         if (late.nextDue(proven) <= proven.until()) {
-            late.endUpload(proven);
+            emit.accept(late.endUpload(proven));
         }
         if (trip.nextDue(before) <= before.until()) {
             reconcileVisits();
-            trip.fireDwellTimers(before);
+            emit.accept(trip.fireDwellTimers(before));
         }
-        stateAlarms.beforeMessage(report);
+        emit.accept(stateAlarms.beforeMessage(report));
         if (liveAlarms.nextDue(proven) <= proven.until()) {
             reconcileVisits();
-            liveAlarms.fireTimers(proven, report.reading().time());
+            emit.accept(liveAlarms.fireTimers(proven, report.reading().time()));
         }
     }
 
     /** Tests the fix that the latest state shows against the current geofences. */
     void reconcileVisits() {
-        if (trip.fix() != null) {
-            trip.reconcile();
-        } else {
-            alarms.where().replayed().reconcileNewest();
-        }
-        alarms.reconcile(TrackerEvent.CHANGED);
+        ReplayedTrips replayed = alarms.where().replayed();
+        emit.accept(trip.fix() != null ? trip.reconcile() : replayed.reconcileNewest());
+        emit.accept(alarms.reconcile(TrackerEvent.CHANGED));
     }
 
     /** Fires the timers that have elapsed by the end of the uptime. */
     void fireTimers(Uptime uptime) {
         waiting.fire(uptime);
-        late.endUpload(uptime);
-        trip.fireDwellTimers(uptime);
-        liveAlarms.fireTimers(uptime, Uptime.NEVER);
+        emit.accept(late.endUpload(uptime));
+        emit.accept(trip.fireDwellTimers(uptime));
+        emit.accept(liveAlarms.fireTimers(uptime, Uptime.NEVER));
         exitStale(uptime.before(rules.moving().completeUntil()));
-        silence.reconcile(trip.fix());
-        silence.fire(uptime, trip.fix());
+        emit.accept(silence.reconcile(trip.fix()));
+        emit.accept(silence.fire(uptime, trip.fix()));
     }
 
     /** Ends the visits to moving geofences that no longer report, so that the entity can now be outside all of them. */
     private void exitStale(Uptime uptime) {
         boolean isDue = trip.nextStale(uptime) <= uptime.until();
-        trip.exitStale(uptime);
-        alarms.reconcile(TrackerEvent.STALE);
+        emit.accept(trip.exitStale(uptime));
+        emit.accept(alarms.reconcile(TrackerEvent.STALE));
         if (isDue) {
-            stateAlarms.testAllAgain();
+            emit.accept(stateAlarms.testAllAgain());
         }
     }
 
     /** See {@link StateAlarms#testAll}. */
     void testState(long present) {
-        stateAlarms.testAll(present);
+        emit.accept(stateAlarms.testAll(present));
     }
 
     boolean hasSkippedTests() {

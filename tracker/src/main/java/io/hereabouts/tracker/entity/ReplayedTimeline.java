@@ -8,11 +8,13 @@ import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
 import io.hereabouts.tracker.entity.WaitingFix.Admission;
+import io.hereabouts.tracker.geofence.Trip;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.Outcome;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +27,18 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
     private final EntityAlarms alarms;
     private final EntityReplays replays;
     private final WaitingFix waiting;
+    private final Consumer<List<TrackerEvent>> emit;
 
     ReplayedTimeline(
-            EntityValues values, EntityAlarms alarms, EntityReplays replays, @Nullable StoredWaitingFix waitingFix) {
+            EntityValues values,
+            EntityAlarms alarms,
+            EntityReplays replays,
+            @Nullable StoredWaitingFix waitingFix,
+            Consumer<List<TrackerEvent>> emit) {
         this.values = values;
         this.alarms = alarms;
         this.replays = replays;
+        this.emit = emit;
         this.waiting = new WaitingFix(waitingFix, alarms, /* isLive= */ false, this);
     }
 
@@ -47,17 +55,13 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
         if (report.fix() != null && replays.reachesBackTo(report.fix().time())) {
             alarms.where().replayed().vacate(report.fix().time(), replay);
         }
-        int firstEvent = alarms.events().size();
         Admission admission = waiting.admit(report);
         values.store(report);
         Fix fix = admission == Admission.COUNTS ? report.fix() : null;
         boolean isNew = fix == null || move(fix, message, replay);
         if (report.isForAlarms()) {
-            new ReplayedAlarmSpans(admission == Admission.WAITS ? alarms.selectByPlace(false) : alarms, replay)
-                    .apply(message, valuesFor(report));
-        }
-        if (!report.isResult()) {
-            alarms.events().listIterator(firstEvent).forEachRemaining(event -> replays.include(event.time()));
+            EntityAlarms selected = admission == Admission.WAITS ? alarms.selectByPlace(false) : alarms;
+            emitFor(report, new ReplayedAlarmSpans(selected, replay).apply(message, valuesFor(report)));
         }
         return isNew ? Outcome.REPLAYED : Outcome.LATE;
     }
@@ -84,7 +88,9 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
             var _ = move(fix, message, replay);
         }
         if (report.isForAlarms()) {
-            new ReplayedAlarmSpans(alarms.selectByPlace(true), replay).apply(message, valuesFor(report));
+            emitFor(
+                    report,
+                    new ReplayedAlarmSpans(alarms.selectByPlace(true), replay).apply(message, valuesFor(report)));
         }
     }
 
@@ -93,18 +99,24 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
     }
 
     /** Tests the alarms on the state against the newest replayed values. */
-    void testState() {
-        new ReplayedAlarmSpans(
+    List<TrackerEvent> testState() {
+        return new ReplayedAlarmSpans(
                         alarms, replays.idAt(values.replayed().newestTime().orElse(0)))
                 .testNewest(values.replayed());
     }
 
     /** Applies a fix to its trip. Returns false if its time has already been replayed. */
     private boolean move(Fix fix, MessageContent message, String replay) {
-        List<TrackerEvent> events = alarms.events();
-        int firstEvent = events.size();
-        boolean isNew = alarms.where().replayed().apply(fix, message.report().topic(), replay);
-        alarms.where().rules().addPayloadFields(events.subList(firstEvent, events.size()), message);
-        return isNew;
+        Trip.Move move = alarms.where().replayed().apply(fix, message.report().topic(), replay);
+        alarms.where().rules().addPayloadFields(move.events(), message);
+        emitFor(message.report(), move.events());
+        return move.isLatest();
+    }
+
+    private void emitFor(Report report, List<TrackerEvent> caused) {
+        if (!report.isResult()) {
+            caused.forEach(event -> replays.include(event.time()));
+        }
+        emit.accept(caused);
     }
 }

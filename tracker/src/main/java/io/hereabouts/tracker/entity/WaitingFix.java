@@ -14,7 +14,6 @@ import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.message.StoredMessages;
-import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.List;
 import java.util.Objects;
@@ -191,12 +190,9 @@ final class WaitingFix {
     }
 
     private void conclude(Report report) {
-        List<TrackerEvent> events = alarms.events();
-        int firstEvent = events.size();
         try {
             timeline.conclude(report);
         } catch (TooComplexException e) {
-            events.subList(firstEvent, events.size()).clear();
             LOG.warn("Ignoring a fix of {} that has waited: {}", report.entity(), e.getMessage());
         }
     }

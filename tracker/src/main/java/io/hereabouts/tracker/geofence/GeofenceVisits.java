@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.geofence;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
@@ -14,6 +13,7 @@ import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -27,12 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the visits of one entity to the geofences of a collection, and emits their events. A visit lasts from enter
+ * Updates the visits of one entity to the geofences of a collection, and returns their events. A visit lasts from enter
  * to exit. The {@link EventRule} decides which events a fix causes, and this class adds the dwell timer and the changes
  * of geofences.
  *
@@ -41,9 +40,12 @@ import org.jspecify.annotations.Nullable;
  * does not reveal a visit to any other geofence.
  *
  * <p>A {@link CollectionTrack} holds the entity's visits for one collection. The methods do not modify it, but return a
- * new track, or the same track if nothing has changed. Times are epoch milliseconds.
+ * {@link Step} with a new track, or with the same track if nothing has changed. Times are epoch milliseconds.
  */
-public final class GeofenceVisits {
+public record GeofenceVisits(String entity, String owner, boolean isReplayed, long now, StateBudget stateBudget) {
+
+    /** A track after a fix, a timer or a change, and the events on the way there. */
+    record Step(CollectionTrack track, List<TrackerEvent> events) {}
 
     /** The start time that means that no dwell timer is running, as in a replayed trip. */
     private static final long NO_TIMER = 0;
@@ -52,72 +54,30 @@ public final class GeofenceVisits {
             Comparator.<EventRule.Occurrence<Member>, Event>comparing(EventRule.Occurrence::event)
                     .thenComparing(occurrence -> occurrence.fence().id());
 
-    private final String entity;
-    private final String owner;
-    private final boolean isReplayed;
-    private final long now;
-    private final List<TrackerEvent> events;
-    private final StateBudget stateBudget;
-
-    private GeofenceVisits(
-            String entity,
-            String owner,
-            boolean isReplayed,
-            long now,
-            List<TrackerEvent> events,
-            StateBudget stateBudget) {
-        this.entity = entity;
-        this.owner = owner;
-        this.isReplayed = isReplayed;
-        this.now = now;
-        this.events = events;
-        this.stateBudget = stateBudget;
-    }
-
     /**
      * Returns the rules for the live fixes of an entity.
      *
      * @param now the time of the events that changes of geofences cause
-     * @param events receives the events
      */
-    public static GeofenceVisits live(
-            String entity, String owner, long now, List<TrackerEvent> events, StateBudget stateBudget) {
-        return new GeofenceVisits(entity, owner, /* isReplayed= */ false, now, events, stateBudget);
+    public static GeofenceVisits live(String entity, String owner, long now, StateBudget stateBudget) {
+        return new GeofenceVisits(entity, owner, /* isReplayed= */ false, now, stateBudget);
     }
 
     /**
      * Returns the rules for the replayed fixes of an entity. These fixes start no timer, and all of their events have
      * the time of a fix and are marked as replayed.
      */
-    public static GeofenceVisits replayed(
-            String entity, String owner, List<TrackerEvent> events, StateBudget stateBudget) {
-        return new GeofenceVisits(
-                entity, owner, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, events, stateBudget);
+    public static GeofenceVisits replayed(String entity, String owner, StateBudget stateBudget) {
+        return new GeofenceVisits(entity, owner, /* isReplayed= */ true, /* now= */ Long.MIN_VALUE, stateBudget);
     }
 
-    /** Returns the same rules with an empty list of events, for a trial that counts for no stored state. */
-    GeofenceVisits withOwnEvents() {
-        return new GeofenceVisits(entity, owner, isReplayed, now, new ArrayList<>(), new StateBudget(null));
+    /** Returns the same rules for a trial that counts for no stored state. */
+    GeofenceVisits forTrial() {
+        return new GeofenceVisits(entity, owner, isReplayed, now, new StateBudget(null));
     }
 
     Fix fixAt(StateFix stored, long appendedAt) {
         return Report.fixOf(entity, stored, !isReplayed, appendedAt);
-    }
-
-    StateBudget stateBudget() {
-        return stateBudget;
-    }
-
-    String owner() {
-        return owner;
-    }
-
-    boolean isReplayed() {
-        return isReplayed;
-    }
-
-    public List<TrackerEvent> events() {
-        return events;
     }
 
     /**
@@ -134,14 +94,14 @@ public final class GeofenceVisits {
     }
 
     /**
-     * Applies a fix to the entity's visits in one collection, emits the resulting events, and returns the new track.
+     * Applies a fix to the entity's visits in one collection.
      *
      * @param track the previous track, or null before the first fix. All of its visits must be to current members of
      *     the collection.
      * @param appendedAt the time at which Kafka stored the fix
      * @param latest the entity's latest fix on any topic name, which may be the given fix
      */
-    CollectionTrack afterFix(
+    Step afterFix(
             GeofenceCollection collection,
             @Nullable CollectionTrack track,
             Fix fix,
@@ -151,7 +111,7 @@ public final class GeofenceVisits {
         StateFix previous = track == null ? null : track.getFix();
         LastFix last = lastFix(previous);
         if (track != null && last.isNewerThan(fix)) {
-            return track;
+            return new Step(track, List.of());
         }
         Map<String, Long> entered = new HashMap<>();
         List<Visit<Member>> visits = new ArrayList<>();
@@ -169,13 +129,13 @@ public final class GeofenceVisits {
         EventRule.Result<Member> result = EventRule.apply(last, visits, fix, candidates);
         String name = collection.rule().name();
         result.events().sort(EXITS_FIRST);
+        List<TrackerEvent> events = new ArrayList<>();
         for (EventRule.Occurrence<Member> occurrence : result.events()) {
             Member member = occurrence.fence();
             CollectionVisit visit = stored(new Visit<>(member, 0), entered, next);
-            ObjectNode payload = emit(
-                    occurrence.event(), detects(collection, occurrence.event()), name, visit, next.getTime(), next);
+            events.add(eventAt(occurrence.event(), collection, visit, next.getTime(), next));
             if (occurrence.event() == Event.ENTER && !isOutside(previous, member)) {
-                payload.put("initial", true);
+                events.getLast().payload().put("initial", true);
             }
         }
         List<CollectionVisit> after = new ArrayList<>(result.visits().size());
@@ -184,7 +144,8 @@ public final class GeofenceVisits {
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
-        return new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after);
+        return new Step(
+                new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after), events);
     }
 
     /**
@@ -236,33 +197,30 @@ public final class GeofenceVisits {
                 track == null ? List.of() : track.getVisits());
     }
 
-    /** Applies the entity's latest fix, which does not match the collection's topic filter, and emits its events. */
-    CollectionTrack afterFixOnOtherTopic(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
-        return testAgain(collection, track, latest, latest.getTime(), (event, payload) -> {});
+    /** Applies the entity's latest fix, which does not match the collection's topic filter. */
+    Step afterFixOnOtherTopic(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
+        return testAgain(collection, track, latest, latest.getTime());
     }
 
     /**
-     * Tests the last fixes against the current geofences of a collection, and emits an event for each geofence that has
+     * Tests the last fixes against the current geofences of a collection, with an event for each geofence that has
      * moved away from the entity, or has appeared around it.
      *
      * @param latest the entity's latest fix on any topic name
-     * @throws TooComplexException if the tests take too much work. No event was emitted then.
+     * @throws TooComplexException if the tests take too much work
      */
-    CollectionTrack afterChange(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
-        return testAgain(collection, track, latest, timeOfChange(latest), (event, payload) -> {
-            if (event == Event.ENTER) {
-                payload.put("initial", true);
+    Step afterChange(GeofenceCollection collection, CollectionTrack track, StateFix latest) {
+        Step step = testAgain(collection, track, latest, timeOfChange(latest));
+        for (TrackerEvent event : step.events) {
+            if (event.kind() == EventKind.ENTER) {
+                event.payload().put("initial", true);
             }
-            payload.put(TrackerEvent.REASON, TrackerEvent.CHANGED);
-        });
+            event.payload().put(TrackerEvent.REASON, TrackerEvent.CHANGED);
+        }
+        return step;
     }
 
-    private CollectionTrack testAgain(
-            GeofenceCollection collection,
-            CollectionTrack track,
-            StateFix latest,
-            long time,
-            BiConsumer<Event, ObjectNode> annotate) {
+    private Step testAgain(GeofenceCollection collection, CollectionTrack track, StateFix latest, long time) {
         Map<Member, CollectionVisit> before = new LinkedHashMap<>();
         track.getVisits().forEach(visit -> before.put(memberOf(collection, visit), visit));
         Set<Member> inside = new HashSet<>(before.keySet());
@@ -275,73 +233,56 @@ public final class GeofenceVisits {
                             && EventRule.isWithinTolerance(member, location, fix.getAccuracy(), budget)));
         }
         if (inside.equals(before.keySet())) {
-            return track;
+            return new Step(track, List.of());
         }
-        BiConsumer<Event, CollectionVisit> report = (event, visit) -> annotate.accept(
-                event, emit(event, detects(collection, event), track.getCollection(), visit, time, latest));
+        List<TrackerEvent> events = new ArrayList<>();
         List<CollectionVisit> after = new ArrayList<>();
         before.forEach((member, visit) -> {
             if (inside.remove(member)) {
                 after.add(visit);
             } else {
-                report.accept(Event.EXIT, visit);
+                events.add(eventAt(Event.EXIT, collection, visit, time, latest));
             }
         });
         for (Member member :
                 inside.stream().sorted(Comparator.comparing(Member::id)).toList()) {
             CollectionVisit visit = new CollectionVisit(member.id(), time, 0L, member.properties());
             after.add(visit);
-            report.accept(Event.ENTER, visit);
+            events.add(eventAt(Event.ENTER, collection, visit, time, latest));
         }
-        return withVisits(track, after);
+        return new Step(withVisits(track, after), events);
     }
 
     /**
-     * Ends the visits to removed geofences, and emits an exit event for each.
+     * Ends the visits to removed geofences.
      *
      * @param isRemoved tests the entity id of a geofence
      * @param latest the entity's latest fix on any topic name
      */
-    CollectionTrack exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
+    Step exitRemoved(CollectionTrack track, Predicate<String> isRemoved, StateFix latest) {
         return exit(track, isRemoved, latest, TrackerEvent.REMOVED);
     }
 
     /** Like {@link #exitRemoved}, but the events have the given reason. */
-    CollectionTrack exit(CollectionTrack track, Predicate<String> isRemoved, StateFix latest, String reason) {
-        List<CollectionVisit> remaining = new ArrayList<>();
+    Step exit(CollectionTrack track, Predicate<String> isRemoved, StateFix latest, String reason) {
+        List<CollectionVisit> remaining = new ArrayList<>(track.getVisits().size());
+        List<TrackerEvent> events = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
-            if (!isRemoved.test(visit.getGeofence())) {
-                remaining.add(visit);
+            if (isRemoved.test(visit.getGeofence())) {
+                events.add(eventAt(Event.EXIT, track.getDetectsExit(), track, visit, timeOfChange(latest)));
+                events.getLast().payload().put(TrackerEvent.REASON, reason);
             } else {
-                emit(
-                                Event.EXIT,
-                                track.getDetectsExit(),
-                                track.getCollection(),
-                                visit,
-                                timeOfChange(latest),
-                                track.getFix())
-                        .put(TrackerEvent.REASON, reason);
+                remaining.add(visit);
             }
         }
-        return remaining.size() == track.getVisits().size() ? track : withVisits(track, remaining);
+        return new Step(events.isEmpty() ? track : withVisits(track, remaining), events);
     }
 
-    /** Emits an enter or an exit that a fix would have caused, if the hysteresis had not hidden it. */
-    void report(Event event, GeofenceCollection collection, CollectionVisit visit, StateFix fix) {
-        var _ = emit(event, detects(collection, event), collection.rule().name(), visit, fix.getTime(), fix);
-    }
-
-    /** Ends the visits of a track only in the history, at the time of the entity's latest fix. */
-    public void exitInHistory(CollectionTrack track, StateFix latest) {
-        for (CollectionVisit visit : track.getVisits()) {
-            var _ = emit(
-                    Event.EXIT,
-                    /* isDetected= */ false,
-                    track.getCollection(),
-                    visit,
-                    latest.getTime(),
-                    track.getFix());
-        }
+    /** Returns the records that end the visits of a track only in the history, at the time of the latest fix. */
+    List<TrackerEvent> exitsInHistory(CollectionTrack track, StateFix latest) {
+        return track.getVisits().stream()
+                .map(visit -> eventAt(Event.EXIT, /* isDetected= */ false, track, visit, latest.getTime()))
+                .toList();
     }
 
     private long timeOfChange(StateFix latest) {
@@ -349,13 +290,14 @@ public final class GeofenceVisits {
     }
 
     /**
-     * Emits a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime, although no new
-     * fix has arrived. Returns the track in which these visits are marked as reported.
+     * Causes a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime, although no new
+     * fix has arrived. The new track marks these visits as reported.
      */
-    CollectionTrack fireDwellTimers(CollectionRule rule, CollectionTrack track, Uptime uptime) {
+    Step fireDwellTimers(CollectionRule rule, CollectionTrack track, Uptime uptime) {
         if (nextDue(rule, track, uptime) > uptime.until()) {
-            return track;
+            return new Step(track, List.of());
         }
+        List<TrackerEvent> events = new ArrayList<>();
         List<CollectionVisit> after = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
             long due = due(rule, track, visit, uptime);
@@ -366,10 +308,10 @@ public final class GeofenceVisits {
             // The event time is extrapolated from the device's own clock, so that it is consistent with the times of
             // the enter and exit events. An outage delays the event, but does not change its time.
             long time = Math.max(track.getFix().getTime(), visit.getSince()) + remainingDwell(rule, visit);
-            var _ = emit(Event.DWELL, /* isDetected= */ true, track.getCollection(), visit, time, track.getFix());
+            events.add(eventAt(Event.DWELL, /* isDetected= */ true, track, visit, time));
             after.add(new CollectionVisit(visit.getGeofence(), visit.getSince(), Visit.DWELT, visit.getProperties()));
         }
-        return withVisits(track, after);
+        return new Step(withVisits(track, after), events);
     }
 
     /** Returns when the next dwell timer of a track is due; {@link Uptime#NEVER} if none is running. */
@@ -397,21 +339,29 @@ public final class GeofenceVisits {
         return Math.max(0, rule.detection().dwellMillis() - visit.getMillis());
     }
 
+    TrackerEvent eventAt(Event event, GeofenceCollection collection, CollectionVisit visit, long time, StateFix fix) {
+        return eventAt(event, detects(collection, event), collection.rule().name(), visit, time, fix);
+    }
+
+    private TrackerEvent eventAt(
+            Event event, boolean isDetected, CollectionTrack track, CollectionVisit visit, long time) {
+        return eventAt(event, isDetected, track.getCollection(), visit, time, track.getFix());
+    }
+
     /**
-     * Emits an event, and returns its payload so that the caller can add members. An event is never dated before the
-     * start of its visit, although its fix may have been measured before the geofence was created.
+     * Creates an event. It is never dated before the start of its visit, although its fix may have been measured before
+     * the geofence was created.
      *
      * @param isDetected false if the collection does not detect the event, so that only the history gets it
      */
-    private ObjectNode emit(
+    private TrackerEvent eventAt(
             Event event, boolean isDetected, String collection, CollectionVisit visit, long time, StateFix fix) {
-        TrackerEvent emitted =
+        TrackerEvent created =
                 TrackerEvent.atGeofence(event, entity, collection, visit, Math.max(time, visit.getSince()), fix);
         if (isReplayed) {
-            emitted.payload().put(TrackerEvent.REPLAYED, true);
+            created.payload().put(TrackerEvent.REPLAYED, true);
         }
-        events.add(isDetected ? emitted : emitted.onlyForHistory());
-        return emitted.payload();
+        return isDetected ? created : created.onlyForHistory();
     }
 
     private static boolean detects(GeofenceCollection collection, Event event) {

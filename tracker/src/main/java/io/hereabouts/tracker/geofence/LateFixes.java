@@ -1,5 +1,8 @@
 package io.hereabouts.tracker.geofence;
 
+import static io.hereabouts.tracker.message.TrackerEvent.concat;
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.LastFix;
@@ -10,7 +13,9 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.Gap;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.TripGap;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Gaps;
+import io.hereabouts.tracker.message.LateEvents;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
@@ -19,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +44,7 @@ public final class LateFixes {
     private static final Gaps<TripGap> GAPS = new Gaps<>(TripGap::getBounds);
 
     /** The tracks after a fix, and the events that the fix has caused. */
-    private record Step(List<CollectionTrack> tracks, List<TrackerEvent> events) {}
+    private record Trial(List<CollectionTrack> tracks, List<TrackerEvent> events) {}
 
     private final CollectionRules rules;
     private final GeofenceVisits visits;
@@ -46,7 +52,7 @@ public final class LateFixes {
     private final List<TripGap> gaps;
     private boolean changed;
 
-    /** Creates a working copy of the stored gaps of the live trip, which emits its events through {@code visits}. */
+    /** Creates a working copy of the stored gaps of the live trip. */
     public LateFixes(CollectionRules rules, GeofenceVisits visits, Trip live, List<TripGap> stored) {
         this.rules = rules;
         this.visits = visits;
@@ -65,10 +71,11 @@ public final class LateFixes {
     /** Stores the gap before the last fix of the live trip, which has just caused these events. */
     public void addGap(GapStart start, List<TrackerEvent> caused) {
         StateFix end = Objects.requireNonNull(live.fix());
-        if (Gaps.isGap(start.time, end.getTime()) && !fixed(live.tracks()).isEmpty()) {
+        List<CollectionTrack> tracks = Gaps.isGap(start.time, end.getTime()) ? fixed(live.tracks()) : List.of();
+        if (!tracks.isEmpty()) {
             Gap bounds = Gaps.before(start.time, end.getTime(), withoutInside(caused));
             String topic = Objects.requireNonNull(live.fixTopic());
-            TripGap gap = new TripGap(bounds, fixed(start.tracks), end, topic, hashesOf(fixed(live.tracks())));
+            TripGap gap = new TripGap(bounds, fixed(start.tracks), end, topic, hashesOf(tracks));
             GAPS.append(gaps, gap, any -> true, visits.stateBudget());
         }
     }
@@ -117,30 +124,28 @@ public final class LateFixes {
                                 .orElse(end));
     }
 
-    /** Applies a late fix to its gap, and emits its events. The fixes of a buffer must be passed oldest first. */
-    public void applyLate(Fix fix, String topic) {
+    /** Applies a late fix to its gap, and returns its events. The fixes of a batch must be passed oldest first. */
+    public List<TrackerEvent> applyLate(Fix fix, String topic, LateEvents batch) {
         StateFix late = GeofenceVisits.stateAfter(null, fix);
         long time = late.getTime();
-        gaps.replaceAll(other -> GAPS.isFilledBefore(other, time) ? settle(other) : other);
+        List<TrackerEvent> settled = settleIf(other -> GAPS.isFilledBefore(other, time), batch);
         TripGap gap = GAPS.at(gaps, time, any -> true);
-        Step step = gap == null ? null : step(gap, fix, topic);
+        Trial step = gap == null ? null : step(gap, fix, topic);
         if (gap == null || step == null) {
-            return;
+            return settled;
         }
         GAPS.remove(gaps, gap, visits.stateBudget());
         Gap bounds = gap.getBounds();
         step.events.forEach(event -> live.correct(event, bounds.getUntil()));
-        Gap rest = Gaps.fill(bounds, time, fix.appendedAt(), step.events, visits.events());
+        Gaps.GapStep rest = Gaps.fill(bounds, time, fix.appendedAt(), step.events);
         long now = Objects.requireNonNull(live.fix()).getTime();
-        GAPS.add(gaps, with(gap, rest, step.tracks), now, visits.stateBudget());
+        GAPS.add(gaps, with(gap, rest.gap(), step.tracks), now, visits.stateBudget());
         if (Gaps.isGap(bounds.getSince(), time)) {
             Gap start = Gaps.beforeLate(bounds.getSince(), time, withoutInside(step.events));
-            GAPS.add(
-                    gaps,
-                    new TripGap(start, gap.getTracks(), late, topic, hashesOf(step.tracks)),
-                    now,
-                    visits.stateBudget());
+            TripGap before = new TripGap(start, gap.getTracks(), late, topic, hashesOf(step.tracks));
+            GAPS.add(gaps, before, now, visits.stateBudget());
         }
+        return concat(settled, rest.events());
     }
 
     public boolean hasCrowdedGaps() {
@@ -148,32 +153,27 @@ public final class LateFixes {
     }
 
     /** Ends a batch of calls of {@link #applyLate}, before its events are published. */
-    public void endLateBatch() {
-        gaps.replaceAll(gap -> GAPS.isSettled(gap) ? gap : join(gap));
+    public void endLateBatch(LateEvents batch) {
+        gaps.replaceAll(gap -> GAPS.isSettled(gap) ? gap : join(gap, batch));
     }
 
     /** Takes back the late enter of each visit that lasts until the fix after the gap, if that fix has reported it. */
-    private TripGap join(TripGap gap) {
+    private TripGap join(TripGap gap, LateEvents batch) {
         Gap bounds = gap.getBounds();
         for (CollectionTrack track : gap.getTracks()) {
             for (CollectionVisit visit : track.getVisits()) {
-                int entered = !bounds.getReported().contains(hashOf(track, visit.getGeofence()))
-                        ? -1
-                        : Gaps.lastLate(
-                                visits.events(),
-                                bounds,
-                                event -> Event.ENTER.toString().equals(event.name())
-                                        && event.collection().equals(track.getCollection())
-                                        && event.geofence().equals(visit.getGeofence()));
-                bounds = entered < 0 ? bounds : Gaps.withdraw(bounds, visits.events(), entered);
+                TrackerEvent enter = bounds.getReported().contains(hashOf(track, visit.getGeofence()))
+                        ? batch.lastIn(bounds, EventKind.ENTER, track.getCollection(), visit.getGeofence())
+                        : null;
+                bounds = enter == null ? bounds : batch.withdraw(bounds, enter);
             }
         }
         return with(gap, bounds, gap.getTracks());
     }
 
     /** Settles the gaps into which no late fix has arrived for a while by the end of the uptime. */
-    public void settleGaps(Uptime uptime) {
-        gaps.replaceAll(gap -> GAPS.due(gap, uptime) <= uptime.until() ? settle(gap) : gap);
+    public List<TrackerEvent> settleGaps(Uptime uptime, LateEvents batch) {
+        return settleIf(gap -> GAPS.due(gap, uptime) <= uptime.until(), batch);
     }
 
     /** Returns when the next gap must be settled; {@link Uptime#NEVER} if all are settled. */
@@ -181,16 +181,19 @@ public final class LateFixes {
         return GAPS.nextDue(gaps, uptime);
     }
 
-    private TripGap settle(TripGap filled) {
-        TripGap gap = join(filled);
-        Step step = step(gap, visits.fixAt(gap.getEnd(), gap.getEnd().getTime()), gap.getEndTopic());
-        List<TrackerEvent> caused = new ArrayList<>();
-        if (step != null) {
-            caused.addAll(withoutInside(step.events));
-            caused.addAll(differences(gap, step.tracks));
-        }
+    private List<TrackerEvent> settleIf(Predicate<TripGap> isDue, LateEvents batch) {
+        return ofEach(List.copyOf(gaps), gap -> isDue.test(gap) ? settle(gap, batch) : List.of());
+    }
+
+    private List<TrackerEvent> settle(TripGap filled, LateEvents batch) {
+        TripGap gap = join(filled, batch);
+        Trial step = step(gap, visits.fixAt(gap.getEnd(), gap.getEnd().getTime()), gap.getEndTopic());
+        Gaps.GapStep settled = Gaps.settle(
+                gap.getBounds(),
+                step == null ? List.of() : concat(withoutInside(step.events), differences(gap, step.tracks)));
+        gaps.set(gaps.indexOf(filled), with(gap, settled.gap(), gap.getTracks()));
         changed = true;
-        return with(gap, Gaps.settle(gap.getBounds(), caused, visits.events()), gap.getTracks());
+        return settled.events();
     }
 
     /**
@@ -198,7 +201,8 @@ public final class LateFixes {
      * after the gap lies within the hysteresis of a geofence, where it continues a visit but begins none.
      */
     private List<TrackerEvent> differences(TripGap gap, List<CollectionTrack> tracks) {
-        GeofenceVisits missing = visits.withOwnEvents();
+        List<TrackerEvent> missing = new ArrayList<>();
+        StateFix end = gap.getEnd();
         List<Integer> atEnd = gap.getVisitsAtEnd();
         for (CollectionTrack track : atEnd == null ? List.<CollectionTrack>of() : fixed(tracks)) {
             GeofenceCollection collection =
@@ -210,17 +214,17 @@ public final class LateFixes {
             for (CollectionVisit visit : track.getVisits()) {
                 visited.add(visit.getGeofence());
                 if (!atEnd.contains(hashOf(track, visit.getGeofence())) && !covers(collection, visit, gap.getEnd())) {
-                    missing.report(Event.EXIT, collection, visit, gap.getEnd());
+                    missing.add(visits.eventAt(Event.EXIT, collection, visit, end.getTime(), end));
                 }
             }
             for (GeofenceCollection.Member near : collection.near(gap.getEnd())) {
                 if (atEnd.contains(hashOf(track, near.id())) && visited.add(near.id())) {
                     var visit = new CollectionVisit(near.id(), gap.getEnd().getTime(), 0L, near.properties());
-                    missing.report(Event.ENTER, collection, visit, gap.getEnd());
+                    missing.add(visits.eventAt(Event.ENTER, collection, visit, end.getTime(), end));
                 }
             }
         }
-        return missing.events();
+        return missing;
     }
 
     private static boolean covers(GeofenceCollection collection, CollectionVisit visit, StateFix fix) {
@@ -236,7 +240,7 @@ public final class LateFixes {
     }
 
     private static int hashOf(CollectionTrack track, String geofence) {
-        return Gaps.hashOf(Event.ENTER.toString(), track.getCollection(), geofence);
+        return Gaps.hashOf(EventKind.ENTER, track.getCollection(), geofence);
     }
 
     private static TripGap with(TripGap gap, Gap bounds, List<CollectionTrack> tracks) {
@@ -244,24 +248,23 @@ public final class LateFixes {
     }
 
     /** Applies a fix to the tracks at the start of a gap. Returns null if testing it takes too much work. */
-    private @Nullable Step step(TripGap gap, Fix fix, String topic) {
-        GeofenceVisits late = visits.withOwnEvents();
+    private @Nullable Trial step(TripGap gap, Fix fix, String topic) {
         CollectionRules fixed =
                 new CollectionRules(rules.document(), rules.collections(), MovingEntities.NONE, rules.pending());
-        Trip trip = new Trip(fixed, late, GeofenceVisits.stateAfter(null, fix), topic, gap.getTracks());
+        Trip trip = new Trip(fixed, visits.forTrial(), GeofenceVisits.stateAfter(null, fix), topic, gap.getTracks());
         // The live trip has already ended the visits to the geofences that were removed meanwhile.
-        late.events().clear();
+        var _ = trip.exitRemoved();
         try {
-            var _ = trip.apply(fix, topic);
+            // A collection whose own last fix is older than the gap's end has taken this fix as its newest.
+            List<TrackerEvent> events = trip.apply(fix, topic).events().stream()
+                    .filter(event ->
+                            live.hasReached(event.collection(), gap.getBounds().getUntil()))
+                    .toList();
+            return new Trial(trip.tracks(), events);
         } catch (TooComplexException e) {
             LOG.warn("Ignoring a late fix of {}: {}", fix.thing(), e.getMessage());
             return null;
         }
-        // A collection whose own last fix is older than the gap's end has taken this fix as its newest.
-        late.events()
-                .removeIf(event ->
-                        !live.hasReached(event.collection(), gap.getBounds().getUntil()));
-        return new Step(trip.tracks(), late.events());
     }
 
     private List<CollectionTrack> fixed(List<CollectionTrack> tracks) {
@@ -272,9 +275,7 @@ public final class LateFixes {
 
     /** Omits the events {@code inside}, which belong to one fix, so that no other fix can cause them again. */
     private static List<TrackerEvent> withoutInside(List<TrackerEvent> events) {
-        return events.stream()
-                .filter(event -> Event.parse(event.name()) != Event.INSIDE)
-                .toList();
+        return events.stream().filter(event -> event.kind() != EventKind.INSIDE).toList();
     }
 
     /** Returns whether a time lies in a gap, or is not before the last fix. */

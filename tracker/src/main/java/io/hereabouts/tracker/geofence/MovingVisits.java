@@ -16,6 +16,7 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
+import io.hereabouts.tracker.geofence.GeofenceVisits.Step;
 import io.hereabouts.tracker.geofence.MovingGeofences.Part;
 import io.hereabouts.tracker.geofence.Trail.Position;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -143,11 +144,11 @@ final class MovingVisits {
     }
 
     /**
-     * Applies a fix that {@link #takesPart}, emits its events, and returns the new track.
+     * Applies a fix that {@link #takesPart}.
      *
      * @param track the previous track, or null before the first fix
      */
-    CollectionTrack afterFix(@Nullable CollectionTrack track, Fix fix, String topic, long appendedAt, StateFix latest) {
+    Step afterFix(@Nullable CollectionTrack track, Fix fix, String topic, long appendedAt, StateFix latest) {
         List<CollectionVisit> resting = new ArrayList<>();
         Leg leg =
                 new Leg(GeofenceVisits.lastFix(track == null ? null : track.getFix()), GeofenceVisits.lastFix(latest));
@@ -156,34 +157,30 @@ final class MovingVisits {
                 ? GeofenceVisits.lastFix(track.getFix()).origin(fix)
                 : null;
         freezeMet(fix, leg, origin, resting);
-        int firstEvent = visits.events().size();
-        CollectionTrack after = visits.afterFix(frozenCollection(), tested, fix, topic, appendedAt, latest);
-        addDistances(firstEvent);
+        Step after = withDistances(visits.afterFix(frozenCollection(), tested, fix, topic, appendedAt, latest));
         if (track != null) {
             // The earlier fix was outside when it was tested, even if the geofence has moved over it since.
-            eventsFrom(firstEvent).forEach(event -> event.payload().remove("initial"));
+            after.events().forEach(event -> event.payload().remove("initial"));
         }
         return plus(after, resting);
     }
 
     /**
-     * Emits the {@code dwell} events that are due.
+     * Fires the dwell timers that are due.
      *
      * @param latest the entity's last fix, which is newer than that of the track if it has not been tested
      */
-    CollectionTrack fireDwellTimers(CollectionTrack track, StateFix latest, Uptime uptime) {
+    Step fireDwellTimers(CollectionTrack track, StateFix latest, Uptime uptime) {
         List<CollectionVisit> due = new ArrayList<>();
         List<CollectionVisit> others = new ArrayList<>();
         for (CollectionVisit visit : track.getVisits()) {
             (dwellDue(track, visit, latest, uptime) <= uptime.until() ? due : others).add(visit);
         }
         if (due.isEmpty()) {
-            return track;
+            return new Step(track, List.of());
         }
-        int firstEvent = visits.events().size();
-        CollectionTrack after = visits.fireDwellTimers(geofences.rule(), GeofenceVisits.withVisits(track, due), uptime);
-        addDistances(firstEvent);
-        return plus(after, others);
+        Step after = visits.fireDwellTimers(geofences.rule(), GeofenceVisits.withVisits(track, due), uptime);
+        return plus(withDistances(after), others);
     }
 
     /** Returns when the next dwell timer is due; {@link Uptime#NEVER} if none is running. */
@@ -225,7 +222,7 @@ final class MovingVisits {
     }
 
     /** Ends the visits to the geofences whose positions were stale or forgotten by the end of the uptime. */
-    CollectionTrack exitStale(CollectionTrack track, Uptime uptime, StateFix latest) {
+    Step exitStale(CollectionTrack track, Uptime uptime, StateFix latest) {
         Set<String> ended = new HashSet<>();
         for (CollectionVisit visit : track.getVisits()) {
             if (endOf(visit.getGeofence(), uptime) <= uptime.until()) {
@@ -233,11 +230,10 @@ final class MovingVisits {
                 var _ = freeze(visit.getGeofence(), uptime.until(), position -> !position.isForgotten());
             }
         }
-        int firstEvent = visits.events().size();
-        CollectionTrack after =
-                visits.exit(track, id -> ended.contains(id) && !geofences.isRemoved(id), latest, TrackerEvent.STALE);
-        addDistances(firstEvent);
-        return visits.exitRemoved(after, ended::contains, latest);
+        Step stale = withDistances(
+                visits.exit(track, id -> ended.contains(id) && !geofences.isRemoved(id), latest, TrackerEvent.STALE));
+        Step removed = visits.exitRemoved(stale.track(), ended::contains, latest);
+        return new Step(removed.track(), TrackerEvent.concat(stale.events(), removed.events()));
     }
 
     /**
@@ -368,27 +364,24 @@ final class MovingVisits {
     }
 
     /** Adds the distance in meters between the entity and the geofence's center to the new events, if it is known. */
-    private void addDistances(int firstEvent) {
-        for (TrackerEvent event : eventsFrom(firstEvent)) {
-            Position center = frozen.get(event.payload().path("geofence").asText());
+    private Step withDistances(Step step) {
+        for (TrackerEvent event : step.events()) {
+            Position center = frozen.get(event.geofence());
             if (center != null) {
                 double metres =
                         center.location().distance(GeofenceVisits.locationOf(Objects.requireNonNull(event.fix())));
                 event.payload().put("distance", Math.round(metres * 100) / 100.0);
             }
         }
+        return step;
     }
 
-    private List<TrackerEvent> eventsFrom(int index) {
-        return visits.events().subList(index, visits.events().size());
-    }
-
-    private static CollectionTrack plus(CollectionTrack track, List<CollectionVisit> resting) {
+    private static Step plus(Step step, List<CollectionVisit> resting) {
         if (resting.isEmpty()) {
-            return track;
+            return step;
         }
-        List<CollectionVisit> all = new ArrayList<>(track.getVisits());
+        List<CollectionVisit> all = new ArrayList<>(step.track().getVisits());
         all.addAll(resting);
-        return GeofenceVisits.withVisits(track, all);
+        return new Step(GeofenceVisits.withVisits(step.track(), all), step.events());
     }
 }

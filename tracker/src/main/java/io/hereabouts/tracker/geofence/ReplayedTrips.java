@@ -1,10 +1,15 @@
 package io.hereabouts.tracker.geofence;
 
+import static io.hereabouts.tracker.message.TrackerEvent.concat;
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.ReplayedSpans;
+import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,20 +45,20 @@ public final class ReplayedTrips {
     }
 
     /**
-     * Applies a replayed fix to its trip, and emits its events.
+     * Applies a replayed fix to its trip. A fix whose time has already been replayed is ignored, like a late fix.
      *
-     * @return false if the fix was ignored, because its time has already been replayed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work
      */
-    public boolean apply(Fix reported, String topic, String replay) {
+    public Trip.Move apply(Fix reported, String topic, String replay) {
         StateFix fix = GeofenceVisits.stateAfter(null, reported);
         int index = SPANS.indexAt(trips, fix.getTime());
         ReplayedTrip before = index < 0 ? null : trips.get(index);
         if (before != null && (fix.getTime() < before.getFix().getTime() || isLastFix(before, fix, topic))) {
-            return false;
+            return new Trip.Move(/* isLatest= */ false, List.of());
         }
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        var _ = trip.apply(reported, topic);
+        List<TrackerEvent> events =
+                concat(trip.exitRemoved(), trip.apply(reported, topic).events());
         if (before != null) {
             // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
             trips.set(index, recorded(before));
@@ -64,7 +69,7 @@ public final class ReplayedTrips {
                 new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false, replay),
                 visits.stateBudget());
         changed = true;
-        return true;
+        return new Trip.Move(/* isLatest= */ true, events);
     }
 
     private static boolean isLastFix(ReplayedTrip trip, StateFix fix, String topic) {
@@ -82,46 +87,39 @@ public final class ReplayedTrips {
     }
 
     /** Tests the last fix of the newest trip against the current geofences; see {@link Trip#reconcile}. */
-    public void reconcileNewest() {
+    public List<TrackerEvent> reconcileNewest() {
         ReplayedTrip newest = newest();
-        if (newest != null) {
-            Trip trip = open(newest);
-            trip.reconcile();
-            trips.set(
-                    trips.size() - 1,
-                    new ReplayedTrip(
-                            newest.getSince(),
-                            newest.getFix(),
-                            newest.getFixTopic(),
-                            trip.tracks(),
-                            newest.getRecorded() && !trip.hasChanged(),
-                            newest.getReplay()));
-            changed |= trip.hasChanged();
+        if (newest == null) {
+            return List.of();
         }
+        Trip trip = open(newest);
+        List<TrackerEvent> events = concat(trip.exitRemoved(), trip.reconcile());
+        trips.set(trips.size() - 1, with(newest, trip.tracks(), newest.getRecorded() && !trip.hasChanged()));
+        changed |= trip.hasChanged();
+        return events;
     }
 
     /**
      * Tells the history that the open visits last until the last fix of their trip, because a replay can end anywhere.
      * A later fix or exit extends such a visit.
      */
-    public void recordOpenVisits() {
-        trips.replaceAll(trip -> {
-            if (trip.getRecorded()) {
-                return trip;
-            }
-            trip.getTracks().forEach(track -> visits.exitInHistory(track, trip.getFix()));
-            return recorded(trip);
-        });
+    public List<TrackerEvent> recordOpenVisits() {
+        List<TrackerEvent> exits = ofEach(
+                trips,
+                trip -> trip.getRecorded()
+                        ? List.of()
+                        : ofEach(trip.getTracks(), track -> visits.exitsInHistory(track, trip.getFix())));
+        trips.replaceAll(ReplayedTrips::recorded);
+        return exits;
     }
 
     private static ReplayedTrip recorded(ReplayedTrip trip) {
+        return trip.getRecorded() ? trip : with(trip, trip.getTracks(), /* isRecorded= */ true);
+    }
+
+    private static ReplayedTrip with(ReplayedTrip trip, List<CollectionTrack> tracks, boolean isRecorded) {
         return new ReplayedTrip(
-                trip.getSince(),
-                trip.getFix(),
-                trip.getFixTopic(),
-                trip.getTracks(),
-                /* recorded= */ true,
-                trip.getReplay());
+                trip.getSince(), trip.getFix(), trip.getFixTopic(), tracks, isRecorded, trip.getReplay());
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */

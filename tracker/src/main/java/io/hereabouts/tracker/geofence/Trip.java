@@ -1,13 +1,16 @@
 package io.hereabouts.tracker.geofence;
 
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.model.event.Visit;
-import io.hereabouts.model.geofence.Event;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.tracker.geofence.GeofenceVisits.Step;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -15,7 +18,6 @@ import io.hereabouts.tracker.time.Uptime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.ListIterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +38,10 @@ public final class Trip {
     /** The order of the events of each fix, so that an entity leaves one place before it enters another. */
     private static final Comparator<TrackerEvent> EXITS_FIRST = Comparator.<TrackerEvent>comparingLong(
                     event -> Objects.requireNonNull(event.fix()).getTime())
-            .thenComparing(event -> Event.parse(event.name()));
+            .thenComparing(TrackerEvent::kind);
+
+    /** The events of a fix, and whether it has become the last fix of the trip, which a late fix does not. */
+    public record Move(boolean isLatest, List<TrackerEvent> events) {}
 
     private final CollectionRules rules;
     private final GeofenceVisits visits;
@@ -46,7 +51,7 @@ public final class Trip {
     private boolean changed;
 
     /**
-     * Creates a working copy of a stored trip, and ends the visits that the current rules no longer define.
+     * Creates a working copy of a stored trip. Call {@link #exitRemoved} before any other step.
      *
      * @param fix the last fix; null if there is none yet
      * @param fixTopic the topic name of that fix; null if it is unknown
@@ -62,42 +67,37 @@ public final class Trip {
         this.fix = fix;
         this.fixTopic = fixTopic;
         this.tracks = new ArrayList<>(tracks);
-        if (fix != null) {
-            exitRemoved(fix);
-        }
     }
 
-    private void exitRemoved(StateFix last) {
-        for (ListIterator<CollectionTrack> all = tracks.listIterator(); all.hasNext(); ) {
-            CollectionTrack track = all.next();
-            GeofenceCollection collection = rules.collections().get(track.getCollection());
-            if (collection != null && collection.rule().topic().matches(track.getTopic())) {
-                CollectionTrack after = visits.exitRemoved(track, id -> collection.member(id) == null, last);
-                changed |= after.getVisits().size() != track.getVisits().size();
-                all.set(after);
-            } else if (collection != null || rules.hasRemoved(track.getCollection()) || hasLeftMoving(track)) {
-                var _ = visits.exitRemoved(track, id -> true, last);
-                all.remove();
-                changed = true;
-            }
-        }
+    /** Ends the visits that the current rules no longer define. */
+    public List<TrackerEvent> exitRemoved() {
+        return fix == null ? List.of() : ofEach(List.copyOf(tracks), this::exitRemoved);
     }
 
-    /** Ends all visits at the present time, because the entity no longer exists. */
-    public void exitAll() {
-        StateFix last = fix;
-        if (last != null) {
-            tracks.replaceAll(track -> visits.exitRemoved(track, id -> true, last));
+    private List<TrackerEvent> exitRemoved(CollectionTrack track) {
+        GeofenceCollection collection = rules.collections().get(track.getCollection());
+        if (collection != null && collection.rule().topic().matches(track.getTopic())) {
+            return put(visits.exitRemoved(track, id -> collection.member(id) == null, Objects.requireNonNull(fix)));
         }
+        boolean hasEnded = collection != null || rules.hasRemoved(track.getCollection()) || hasLeftMoving(track);
+        return hasEnded ? remove(track) : List.of();
     }
 
-    /** Ends all visits, and leaves the entity without a fix. */
-    public void removeFix() {
-        exitAll();
+    private List<TrackerEvent> remove(CollectionTrack track) {
+        tracks.remove(track);
+        changed = true;
+        return visits.exitRemoved(track, id -> true, Objects.requireNonNull(fix))
+                .events();
+    }
+
+    /** Ends all visits at the present time, and leaves the entity without a fix. */
+    public List<TrackerEvent> removeFix() {
+        List<TrackerEvent> exits = fix == null ? List.of() : ofEach(List.copyOf(tracks), this::remove);
         tracks.clear();
         fix = null;
         fixTopic = null;
         changed = true;
+        return exits;
     }
 
     /**
@@ -105,23 +105,20 @@ public final class Trip {
      *
      * @param remaining the entity's other topic names
      */
-    public void endTopic(String topic, List<String> remaining) {
-        StateFix last = fix;
-        if (last == null) {
-            return;
-        }
-        for (CollectionTrack track : List.copyOf(tracks)) {
-            CollectionRule rule = rules.collectionRule(track.getCollection());
-            if (rule != null
-                    && rule.topic().matches(topic)
-                    && remaining.stream().noneMatch(rule.topic()::matches)) {
-                var _ = visits.exitRemoved(track, id -> true, last);
-                tracks.remove(track);
-            }
+    public List<TrackerEvent> endTopic(String topic, List<String> remaining) {
+        if (fix == null) {
+            return List.of();
         }
         // Otherwise the next reconciliation would begin these visits again.
         fixTopic = topic.equals(fixTopic) ? null : fixTopic;
         changed = true;
+        return ofEach(List.copyOf(tracks), track -> {
+            CollectionRule rule = rules.collectionRule(track.getCollection());
+            boolean hasEnded = rule != null
+                    && rule.topic().matches(topic)
+                    && remaining.stream().noneMatch(rule.topic()::matches);
+            return hasEnded ? remove(track) : List.of();
+        });
     }
 
     /** Returns whether a track belongs to a collection with moving geofences that no longer follows this trip. */
@@ -135,14 +132,13 @@ public final class Trip {
     }
 
     /**
-     * Applies a fix, and emits its events. A collection whose topic filter does not match only checks that the entity
-     * has not left its geofences.
+     * Applies a fix. A collection whose topic filter does not match only checks that the entity has not left its
+     * geofences.
      *
-     * @return false if the fix is late, so that the trip's last fix has not changed
      * @throws TooComplexException if testing the location against a geofence collection takes too much work, or if
      *     the new visits exceed the {@link StateBudget}
      */
-    public boolean apply(Fix reported, String topic) {
+    public Move apply(Fix reported, String topic) {
         StateFix latest = GeofenceVisits.stateAfter(fix, reported);
         boolean isLate = isLate(latest);
         if (!isLate) {
@@ -151,14 +147,10 @@ public final class Trip {
         }
         StateFix last = Objects.requireNonNull(fix);
         changed = true;
-        int firstEvent = visits.events().size();
-        for (CollectionRule rule : rules.document().collections()) {
-            if (!isPending(rule)) {
-                test(rule, reported, topic, last, isLate);
-            }
-        }
-        sortEventsFrom(firstEvent);
-        return !isLate;
+        List<TrackerEvent> events = ofEach(
+                rules.document().collections(),
+                rule -> isPending(rule) ? List.of() : test(rule, reported, topic, last, isLate));
+        return new Move(!isLate, exitsFirst(events));
     }
 
     /** Returns a task that gives this trip its present fix and visits again, after {@link #apply} has thrown. */
@@ -188,21 +180,19 @@ public final class Trip {
         return fix != null && next.getTime() < fix.getTime();
     }
 
-    private void test(CollectionRule rule, Fix reported, String topic, StateFix latest, boolean isLate) {
+    private List<TrackerEvent> test(CollectionRule rule, Fix reported, String topic, StateFix latest, boolean isLate) {
+        CollectionTrack track = trackOf(rule.name());
         MovingVisits moving = movingVisits(rule.name());
         if (moving != null && !isLate && moving.takesPart(reported, topic, reported.appendedAt(), latest)) {
-            grow(moving.afterFix(trackOf(rule.name()), reported, topic, reported.appendedAt(), latest));
+            return grow(moving.afterFix(track, reported, topic, reported.appendedAt(), latest));
         }
         GeofenceCollection collection = rules.collections().get(rule.name());
-        if (collection == null) {
-            return;
+        if (collection != null && collection.rule().topic().matches(topic)) {
+            return grow(visits.afterFix(collection, track, reported, topic, reported.appendedAt(), latest));
         }
-        CollectionTrack track = trackOf(rule.name());
-        if (collection.rule().topic().matches(topic)) {
-            grow(visits.afterFix(collection, track, reported, topic, reported.appendedAt(), latest));
-        } else if (track != null && !isLate) {
-            put(visits.afterFixOnOtherTopic(collection, track, latest));
-        }
+        return collection == null || track == null || isLate
+                ? List.of()
+                : put(visits.afterFixOnOtherTopic(collection, track, latest));
     }
 
     /** Returns whether a collection has tested a fix of this trip that is not older than the given time. */
@@ -225,78 +215,59 @@ public final class Trip {
     }
 
     private static CollectionVisit corrected(CollectionVisit visit, TrackerEvent late, long until) {
-        Event event = Event.parse(late.name());
         boolean includesEvent = visit.getSince() <= late.time();
         CollectionVisit.Builder copy = CollectionVisit.newBuilder(visit);
-        if (event == Event.ENTER && visit.getSince() == until) {
+        if (late.kind() == EventKind.ENTER && visit.getSince() == until) {
             copy.setSince(late.time());
-        } else if (event == Event.EXIT && includesEvent) {
+        } else if (late.kind() == EventKind.EXIT && includesEvent) {
             copy.setSince(until).setMillis(0);
-        } else if (event == Event.DWELL && includesEvent) {
+        } else if (late.kind() == EventKind.DWELL && includesEvent) {
             copy.setMillis(Visit.DWELT);
         }
         return copy.build();
     }
 
     /**
-     * Tests the last fix against the current geofences, and emits the enter and exit events that their changes cause. A
-     * collection for which that takes too much work or memory keeps its visits.
+     * Tests the last fix against the current geofences, and returns the events that their changes cause. A collection
+     * for which that takes too much work or memory keeps its visits.
      */
-    public void reconcile() {
-        if (fix == null) {
-            return;
-        }
-        int firstEvent = visits.events().size();
-        for (CollectionRule rule : rules.document().collections()) {
+    public List<TrackerEvent> reconcile() {
+        return exitsFirst(ofEach(rules.document().collections(), rule -> {
             GeofenceCollection collection = rules.collections().get(rule.name());
-            int firstOfCollection = visits.events().size();
             try {
-                if (collection != null && !isPending(rule)) {
-                    reconcile(collection, fix);
-                }
+                return fix == null || collection == null || isPending(rule) ? List.of() : reconcile(collection, fix);
             } catch (TooComplexException e) {
-                visits.events()
-                        .subList(firstOfCollection, visits.events().size())
-                        .clear();
                 LOG.debug("Cannot test a last fix against collection {}: {}", rule.name(), e.getMessage());
+                return List.of();
             }
-        }
-        sortEventsFrom(firstEvent);
+        }));
     }
 
-    private void reconcile(GeofenceCollection collection, StateFix last) {
+    private List<TrackerEvent> reconcile(GeofenceCollection collection, StateFix last) {
         CollectionTrack stored = trackOf(collection.rule().name());
         CollectionTrack track = stored;
         if (fixTopic != null && collection.rule().topic().matches(fixTopic)) {
             track = visits.withFix(collection, stored, last, fixTopic);
         }
-        if (track != null) {
-            CollectionTrack after = visits.afterChange(collection, track, last);
-            // A new track without visits is not stored, so that a new collection does not rewrite every entity.
-            if (stored != null || !after.getVisits().isEmpty()) {
-                grow(after);
-            }
-        }
+        Step after = track == null ? null : visits.afterChange(collection, track, last);
+        // A new track without visits is not stored, so that a new collection does not rewrite every entity.
+        return after == null || (stored == null && after.track().getVisits().isEmpty()) ? List.of() : grow(after);
     }
 
-    private void sortEventsFrom(int index) {
-        List<TrackerEvent> events = visits.events();
-        if (events.size() - index > 1) {
-            events.subList(index, events.size()).sort(EXITS_FIRST);
-        }
+    private static List<TrackerEvent> exitsFirst(List<TrackerEvent> events) {
+        return events.size() < 2 ? events : events.stream().sorted(EXITS_FIRST).toList();
     }
 
-    /** Emits a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime. */
-    public void fireDwellTimers(Uptime uptime) {
-        for (CollectionTrack track : List.copyOf(tracks)) {
+    /** Returns a {@code dwell} event for each visit whose dwell time has elapsed by the end of the uptime. */
+    public List<TrackerEvent> fireDwellTimers(Uptime uptime) {
+        return ofEach(List.copyOf(tracks), track -> {
             GeofenceCollection collection = rules.collections().get(track.getCollection());
             MovingVisits moving = movingVisits(track.getCollection());
             if (collection != null) {
-                put(visits.fireDwellTimers(collection.rule(), track, uptime));
-            } else if (moving != null && fix != null) {
-                put(moving.fireDwellTimers(track, fix, uptime));
+                return put(visits.fireDwellTimers(collection.rule(), track, uptime));
             }
-        }
+            return moving == null || fix == null ? List.of() : put(moving.fireDwellTimers(track, fix, uptime));
+        });
     }
 
     /**
@@ -311,13 +282,11 @@ public final class Trip {
     }
 
     /** Ends the visits to moving geofences whose positions were stale by the end of the uptime. */
-    public void exitStale(Uptime uptime) {
-        for (CollectionTrack track : List.copyOf(tracks)) {
+    public List<TrackerEvent> exitStale(Uptime uptime) {
+        return ofEach(List.copyOf(tracks), track -> {
             MovingVisits moving = movingVisits(track.getCollection());
-            if (moving != null && fix != null) {
-                put(moving.exitStale(track, uptime, fix));
-            }
-        }
+            return moving == null || fix == null ? List.of() : put(moving.exitStale(track, uptime, fix));
+        });
     }
 
     /** Returns when {@link #exitStale} may next end a visit; {@link Uptime#NEVER} if there is no such visit. */
@@ -357,7 +326,8 @@ public final class Trip {
     }
 
     /** Stores a track that can have new visits. Throws {@link TooComplexException} if they do not fit. */
-    private void grow(CollectionTrack track) {
+    private List<TrackerEvent> grow(Step step) {
+        CollectionTrack track = step.track();
         CollectionTrack before = trackOf(track.getCollection());
         if (before == null || !hasSameTexts(before, track)) {
             long bytes = StateBudget.bytesOfTrack(track) - StateBudget.bytesOfTrack(before);
@@ -365,7 +335,7 @@ public final class Trip {
                 throw new TooComplexException(StateBudget.EXCEEDED);
             }
         }
-        put(track);
+        return put(step);
     }
 
     /** Returns whether two tracks differ at most in their numbers, as they do after most fixes. */
@@ -379,6 +349,11 @@ public final class Trip {
                     && visit.getProperties().equals(other.getProperties());
         }
         return isSame;
+    }
+
+    private List<TrackerEvent> put(Step step) {
+        put(step.track());
+        return step.events();
     }
 
     private void put(CollectionTrack track) {

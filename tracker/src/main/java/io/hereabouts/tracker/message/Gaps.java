@@ -1,8 +1,6 @@
 package io.hereabouts.tracker.message;
 
 import com.google.common.hash.Hashing;
-import io.hereabouts.model.text.Timestamps;
-import io.hereabouts.rules.EventTopics;
 import io.hereabouts.schemas.avro.Gap;
 import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.message.StateBudget.Part;
@@ -43,7 +41,7 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
     private static final int MAX_GAPS = 12;
 
     /** Marks the gaps beside a late message that has been applied. It is stored among the hashes of their events. */
-    private static final int FILLED = hashOf("filled", "", "");
+    private static final int FILLED = hashOf("filled//");
 
     /** All gaps of at least this length have the same weight, because longer gaps are mostly nights. */
     private static final long LONG_MILLIS = Duration.ofHours(1).toMillis();
@@ -70,80 +68,51 @@ public record Gaps<G extends SpecificRecordBase>(Function<G, Gap> bounds) {
         return new Gap(gap.getSince(), gap.getUntil(), gap.getReported(), appendedAt);
     }
 
+    /** A gap after a step, and the events of that step that are still to be published or recorded. */
+    public record GapStep(Gap gap, List<TrackerEvent> events) {}
+
     /**
-     * Emits the events of a late message, and returns the rest of its gap, which is not settled. If the message after
-     * the gap has ended a visit or an alarm, that stands for the first such end in the gap. If it has begun one, that
-     * stands for the last beginning, which the caller must {@link #withdraw}. Late events thus come in pairs.
-     *
-     * @param events receives the events
+     * Returns the rest of a late message's gap, which is not settled, and its late events. If the message after the gap
+     * has ended a visit or an alarm, that stands for the first such end in the gap. If it has begun one, that stands
+     * for the last beginning, which the caller must {@link LateEvents#withdraw}. Late events thus come in pairs.
      */
-    public static Gap fill(Gap gap, long time, long appendedAt, List<TrackerEvent> caused, List<TrackerEvent> events) {
+    public static GapStep fill(Gap gap, long time, long appendedAt, List<TrackerEvent> caused) {
         List<Integer> reported = new ArrayList<>(gap.getReported());
-        for (TrackerEvent event : caused) {
-            boolean isBeginning = event.name().equals("enter") || event.name().equals(EventTopics.RAISED);
-            events.add(event.markLate(gap.getUntil()));
-            if (!isBeginning && reported.remove(/* element */ (Integer) hashOf(event))) {
-                hide(events, events.size() - 1);
-            }
-        }
+        List<TrackerEvent> events = TrackerEvent.ofEach(caused, event -> {
+            boolean isBeginning = event.kind() == EventKind.ENTER || event.kind() == EventKind.RAISED;
+            boolean isReported = !isBeginning && reported.remove(/* element */ (Integer) hashOf(event));
+            event.markLate(gap.getUntil());
+            return isReported ? event.withdrawn() : List.of(event);
+        });
         if (!reported.contains(FILLED)) {
             reported.add(FILLED);
         }
-        return new Gap(time, gap.getUntil(), reported, Math.max(appendedAt, gap.getTimerStart()));
+        return new GapStep(new Gap(time, gap.getUntil(), reported, Math.max(appendedAt, gap.getTimerStart())), events);
     }
 
-    /** Returns the index of the last late event in a gap that passes a test; -1 if there is none. */
-    public static int lastLate(List<TrackerEvent> events, Gap gap, Predicate<TrackerEvent> test) {
-        String until = Timestamps.format(gap.getUntil());
-        int index = events.size() - 1;
-        while (index >= 0
-                && !(events.get(index).payload().path("until").asText().equals(until)
-                        && test.test(events.get(index)))) {
-            index--;
-        }
-        return index;
-    }
-
-    /** Takes back a late event if the message after its gap has caused the same event, and returns the new gap. */
-    public static Gap withdraw(Gap gap, List<TrackerEvent> events, int index) {
+    /** Returns the settled gap, and the events of the message after it that have not been published yet. */
+    public static GapStep settle(Gap gap, List<TrackerEvent> caused) {
         List<Integer> reported = new ArrayList<>(gap.getReported());
-        if (reported.remove(/* element */ (Integer) hashOf(events.get(index)))) {
-            hide(events, index);
-        }
-        return new Gap(gap.getSince(), gap.getUntil(), reported, gap.getTimerStart());
-    }
-
-    private static void hide(List<TrackerEvent> events, int index) {
-        TrackerEvent event = events.remove(index);
-        if (event.name().equals("enter") || event.name().equals("exit")) {
-            // The history corrects the time of the visit.
-            events.add(index, event.onlyForHistory());
-        }
-    }
-
-    /**
-     * Emits the events of the message after a gap that have not been published yet, and returns the settled gap.
-     *
-     * @param events receives the events
-     */
-    public static Gap settle(Gap gap, List<TrackerEvent> caused, List<TrackerEvent> events) {
-        List<Integer> reported = new ArrayList<>(gap.getReported());
+        List<TrackerEvent> events = new ArrayList<>();
         for (TrackerEvent event : caused) {
             if (!reported.contains(hashOf(event))) {
                 reported.add(hashOf(event));
                 events.add(event.markLate(gap.getUntil()));
             }
         }
-        return new Gap(gap.getSince(), gap.getUntil(), reported, SETTLED);
+        return new GapStep(new Gap(gap.getSince(), gap.getUntil(), reported, SETTLED), events);
     }
 
-    private static int hashOf(TrackerEvent event) {
-        return hashOf(event.name(), event.collection(), event.geofence());
+    static int hashOf(TrackerEvent event) {
+        return hashOf(event.kind(), event.collection(), event.geofence());
     }
 
     /** Returns a short stand-in for a kind of event at one geofence. */
-    public static int hashOf(String event, String collection, String geofence) {
-        String name = event + '/' + collection + '/' + geofence;
+    public static int hashOf(EventKind kind, String collection, String geofence) {
+        return hashOf(kind + "/" + collection + "/" + geofence);
+    }
+
+    private static int hashOf(String name) {
         return Hashing.murmur3_32_fixed()
                 .hashString(name, StandardCharsets.UTF_8)
                 .asInt();

@@ -14,20 +14,31 @@ import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An event about an entity, with the topic name and the JSON payload that subscribers receive. Times are epoch
  * milliseconds.
  *
- * @param name the kind of event, such as {@code enter} or {@code silent}
+ * @param collection the name of the geofence's collection; empty if the event has no geofence
+ * @param geofence the entity id of the geofence; empty if the event has none
  * @param fix the location of the entity; null if it has never reported one
  */
 public record TrackerEvent(
-        String name, String topic, long time, @Nullable StateFix fix, ObjectNode payload) {
+        EventKind kind,
+        String rule,
+        String collection,
+        String geofence,
+        String topic,
+        long time,
+        @Nullable StateFix fix,
+        ObjectNode payload) {
 
     /** The member of the payload that says why an event has happened, if that is not the usual cause. */
     public static final String REASON = "reason";
@@ -48,7 +59,8 @@ public record TrackerEvent(
      */
     public static TrackerEvent atGeofence(
             Event event, String entity, String collection, CollectionVisit visit, long time, StateFix fix) {
-        ObjectNode payload = payloadOf(event.toString(), entity)
+        EventKind kind = EventKind.valueOf(event.name());
+        ObjectNode payload = payloadOf(kind.toString(), entity)
                 .put("geofence", visit.getGeofence())
                 .put("collection", collection)
                 .put("rule", collection)
@@ -60,29 +72,31 @@ public record TrackerEvent(
         new TreeMap<>(visit.getProperties()).forEach(payload.putObject("properties")::put);
         String topic =
                 TrackerTopics.EVENTS + collection + "/" + event + "/" + TrackerTopics.escape(visit.getGeofence());
-        return new TrackerEvent(event.toString(), topic, time, fix, payload);
+        return new TrackerEvent(kind, collection, collection, visit.getGeofence(), topic, time, fix, payload);
     }
 
     /** Creates an event whose topic name has no geofence, such as {@code silent}. */
     public static TrackerEvent ofRule(
-            String name, String entity, String rule, long since, long time, @Nullable StateFix fix) {
-        ObjectNode payload = payloadOf(name, entity)
+            EventKind kind, String entity, String rule, long since, long time, @Nullable StateFix fix) {
+        ObjectNode payload = payloadOf(kind.toString(), entity)
                 .put("rule", rule)
                 .put("time", Timestamps.format(time))
                 .put("since", Timestamps.format(since));
         addLocation(payload, fix);
-        return new TrackerEvent(name, TrackerTopics.EVENTS + rule + "/" + name, time, fix, payload);
+        return new TrackerEvent(kind, rule, "", "", TrackerTopics.EVENTS + rule + "/" + kind, time, fix, payload);
     }
 
     /** Creates a {@code raised} or {@code cleared} event from the alarm as it was before the event. */
     public static TrackerEvent ofAlarm(
-            String name, String entity, String rule, OpenAlarm alarm, long time, @Nullable StateFix fix) {
-        TrackerEvent event = ofRule(name, entity, rule, alarm.getSince(), time, fix);
-        if (!alarm.getGeofence().isEmpty()) {
-            event.payload.put("geofence", alarm.getGeofence()).put("collection", alarm.getCollection());
-            new TreeMap<>(alarm.getProperties()).forEach(event.payload.putObject("properties")::put);
+            EventKind kind, String entity, String rule, OpenAlarm alarm, long time, @Nullable StateFix fix) {
+        TrackerEvent event = ofRule(kind, entity, rule, alarm.getSince(), time, fix);
+        if (alarm.getGeofence().isEmpty()) {
+            return event;
         }
-        return event;
+        event.payload.put("geofence", alarm.getGeofence()).put("collection", alarm.getCollection());
+        new TreeMap<>(alarm.getProperties()).forEach(event.payload.putObject("properties")::put);
+        return new TrackerEvent(
+                kind, rule, alarm.getCollection(), alarm.getGeofence(), event.topic, time, fix, event.payload);
     }
 
     private static ObjectNode payloadOf(String name, String entity) {
@@ -97,10 +111,15 @@ public record TrackerEvent(
 
     /** Returns this event with a topic name below {@link TrackerTopics#VISITS}, which nobody receives. */
     public TrackerEvent onlyForHistory() {
+        String unpublished = TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length());
         return isPublished()
-                ? new TrackerEvent(
-                        name, TrackerTopics.VISITS + topic.substring(TrackerTopics.EVENTS.length()), time, fix, payload)
+                ? new TrackerEvent(kind, rule, collection, geofence, unpublished, time, fix, payload)
                 : this;
+    }
+
+    /** Returns what is left of an event that is not published again. The history corrects the time of its visit. */
+    List<TrackerEvent> withdrawn() {
+        return kind == EventKind.ENTER || kind == EventKind.EXIT ? List.of(onlyForHistory()) : List.of();
     }
 
     /**
@@ -118,14 +137,27 @@ public record TrackerEvent(
         payload.remove(List.of("late", "until"));
     }
 
-    /** Returns the entity id of the event's geofence; empty if it has none. */
-    public String geofence() {
-        return payload.path("geofence").asText();
+    boolean isLateUntil(long until) {
+        return payload.path("until").asText().equals(Timestamps.format(until));
     }
 
-    /** Returns the name of the geofence's collection; empty if the event has no geofence. */
-    public String collection() {
-        return payload.path("collection").asText();
+    /** Applies a step to each item, and returns all events in order. Allocates no list unless there are events. */
+    public static <T> List<TrackerEvent> ofEach(Iterable<T> items, Function<T, List<TrackerEvent>> step) {
+        List<TrackerEvent> all = List.of();
+        for (T item : items) {
+            List<TrackerEvent> caused = step.apply(item);
+            if (!caused.isEmpty()) {
+                all = all.isEmpty() ? new ArrayList<>() : all;
+                all.addAll(caused);
+            }
+        }
+        return all;
+    }
+
+    public static List<TrackerEvent> concat(List<TrackerEvent> first, List<TrackerEvent> second) {
+        return first.isEmpty()
+                ? second
+                : Stream.concat(first.stream(), second.stream()).toList();
     }
 
     public boolean isPublished() {

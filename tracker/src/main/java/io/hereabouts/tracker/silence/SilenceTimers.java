@@ -1,7 +1,8 @@
 package io.hereabouts.tracker.silence;
 
+import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import com.google.common.collect.Iterables;
-import io.hereabouts.rules.EventTopics;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.SilenceRule;
 import io.hereabouts.schemas.avro.LiveTopic;
@@ -10,6 +11,7 @@ import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Values;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.time.Uptime;
 import java.time.Duration;
@@ -42,7 +44,6 @@ public final class SilenceTimers {
     private final List<SilenceRule> rules;
     private final Map<String, Set<String>> membersByRule;
     private final long now;
-    private final List<TrackerEvent> events;
     private final List<LiveTopic> topics = new ArrayList<>();
     private final List<SilenceTimer> timers = new ArrayList<>();
     private boolean changed;
@@ -60,13 +61,11 @@ public final class SilenceTimers {
             RuleSet document,
             List<SilenceRule> rules,
             Map<String, Set<String>> membersByRule,
-            long now,
-            List<TrackerEvent> events) {
+            long now) {
         this.entity = entity;
         this.rules = rules;
         this.membersByRule = membersByRule;
         this.now = now;
-        this.events = events;
         if (stored != null) {
             if (stored.getLiveTopics() != null) {
                 topics.addAll(stored.getLiveTopics());
@@ -139,7 +138,7 @@ public final class SilenceTimers {
 
     /** Returns whether the entity has itself published live. The results of aggregates do not count. */
     public boolean hasOwnLiveMessages() {
-        return topics.stream().anyMatch(known -> !isResult(known));
+        return !Iterables.all(topics, SilenceTimers::isResult);
     }
 
     /** Forgets that a topic name has had live publications. */
@@ -166,21 +165,19 @@ public final class SilenceTimers {
      *
      * @param fix the location for the events; null if the entity has none
      */
-    public void onLivePublication(String topic, long appendedAt, @Nullable StateFix fix) {
+    public List<TrackerEvent> onLivePublication(String topic, long appendedAt, @Nullable StateFix fix) {
         LiveTopic heard = new LiveTopic(topic, appendedAt);
         remember(heard);
-        for (SilenceRule rule : rules) {
-            if (rule.topic().matches(topic) && watches(rule)) {
-                restart(rule, heard, fix);
-            }
-        }
+        return ofEach(
+                rules, rule -> rule.topic().matches(topic) && watches(rule) ? restart(rule, heard, fix) : List.of());
     }
 
     private void remember(LiveTopic heard) {
         topics.removeIf(known -> known.getTopic().equals(heard.getTopic()));
         topics.add(heard);
         Predicate<LiveTopic> isSameKind = known -> isResult(known) == isResult(heard);
-        if (topics.stream().filter(isSameKind).count() > (isResult(heard) ? Values.MAX_TOPICS : MAX_TOPICS)) {
+        if (Iterables.size(Iterables.filter(topics, isSameKind::test))
+                > (isResult(heard) ? Values.MAX_TOPICS : MAX_TOPICS)) {
             topics.remove(Iterables.indexOf(topics, isSameKind::test));
         }
     }
@@ -193,7 +190,8 @@ public final class SilenceTimers {
      * Starts or postpones the timer of each rule that matches an earlier publication which it has not yet counted.
      * Without such a publication, the timer of a rule that has the entity as a member starts now.
      */
-    public void reconcile(@Nullable StateFix fix) {
+    public List<TrackerEvent> reconcile(@Nullable StateFix fix) {
+        List<TrackerEvent> events = new ArrayList<>();
         for (SilenceRule rule : rules) {
             if (!watches(rule)) {
                 continue;
@@ -202,35 +200,34 @@ public final class SilenceTimers {
                 int index = indexOf(rule);
                 if ((index < 0 || heard.getLastHeard() > timers.get(index).getLastHeard())
                         && rule.topic().matches(heard.getTopic())) {
-                    restart(rule, heard, fix);
+                    events.addAll(restart(rule, heard, fix));
                 }
             }
             if (rule.entities() != null && indexOf(rule) < 0) {
-                restart(rule, new LiveTopic(NO_TOPIC, now), fix);
+                events.addAll(restart(rule, new LiveTopic(NO_TOPIC, now), fix));
             }
         }
+        return events;
     }
 
-    private void restart(SilenceRule rule, LiveTopic heard, @Nullable StateFix fix) {
+    private List<TrackerEvent> restart(SilenceRule rule, LiveTopic heard, @Nullable StateFix fix) {
         int index = indexOf(rule);
         SilenceTimer after = new SilenceTimer(rule.name(), heard.getLastHeard(), heard.getTopic(), /* silent= */ false);
         changed = true;
         if (index < 0) {
             timers.add(after);
-            return;
+            return List.of();
         }
         SilenceTimer before = timers.set(index, after);
-        if (before.getSilent()) {
-            emit(EventTopics.RESUMED, before, heard.getLastHeard(), fix);
-        }
+        return before.getSilent() ? List.of(eventOf(EventKind.RESUMED, before, heard.getLastHeard(), fix)) : List.of();
     }
 
-    private void emit(String name, SilenceTimer before, long time, @Nullable StateFix fix) {
-        TrackerEvent event = TrackerEvent.ofRule(name, entity, before.getRule(), before.getLastHeard(), time, fix);
+    private TrackerEvent eventOf(EventKind kind, SilenceTimer before, long time, @Nullable StateFix fix) {
+        TrackerEvent event = TrackerEvent.ofRule(kind, entity, before.getRule(), before.getLastHeard(), time, fix);
         if (!isHeard(before)) {
             event.payload().put("neverHeard", true);
         }
-        events.add(event);
+        return event;
     }
 
     private int indexOf(SilenceRule rule) {
@@ -243,19 +240,21 @@ public final class SilenceTimers {
     }
 
     /**
-     * Reports a {@code silent} event for each timer that has elapsed by the end of the uptime. The caller must already
+     * Returns a {@code silent} event for each timer that has elapsed by the end of the uptime. The caller must already
      * have applied all publications up to that time.
      */
-    public void fire(Uptime uptime, @Nullable StateFix fix) {
+    public List<TrackerEvent> fire(Uptime uptime, @Nullable StateFix fix) {
+        List<TrackerEvent> events = new ArrayList<>();
         for (ListIterator<SilenceTimer> all = timers.listIterator(); all.hasNext(); ) {
             SilenceTimer timer = all.next();
             long due = due(timer, uptime);
             if (due <= uptime.until()) {
-                emit(EventTopics.SILENT, timer, due, fix);
+                events.add(eventOf(EventKind.SILENT, timer, due, fix));
                 all.set(new SilenceTimer(timer.getRule(), timer.getLastHeard(), timer.getTopic(), /* silent= */ true));
                 changed = true;
             }
         }
+        return events;
     }
 
     /** Returns when the next timer is due; {@link Uptime#NEVER} if none is running. */
