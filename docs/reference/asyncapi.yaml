@@ -333,10 +333,6 @@ components:
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}
         erased: {$ref: '#/components/schemas/Erased'}
-        recorded:
-          type: boolean
-          enum: [false]
-          description: Present if a replayed result of an aggregate has caused the event. The history does not have it.
     RedactedEvent:
       type: object
       required: [event, time]

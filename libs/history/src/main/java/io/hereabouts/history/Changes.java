@@ -137,8 +137,7 @@ final class Changes {
         }
         Reading reading = Reading.of(publication, names, record.timestamp());
         boolean isWill = WillHeader.isIn(record.headers());
-        // A replayed result of an aggregate can mix several replays, so no undo or correction could replace it.
-        if (reading.onlyClears(isWill) || (!reading.isLive() && TrackerTopics.isAggregate(publication.getTopic()))) {
+        if (reading.onlyClears(isWill)) {
             return List.of();
         }
         // A will's location is from the time of connecting, so it is not in the track.
@@ -245,8 +244,7 @@ final class Changes {
         if (!(JsonMappers.WITH_PAYLOADS.readTree(payload) instanceof ObjectNode members)) {
             throw new UndecodableException("the event is not a JSON object");
         }
-        if (members.path(TrackerTopics.ERASED).asBoolean()
-                || !members.path(TrackerTopics.RECORDED).asBoolean(true)) {
+        if (members.path(TrackerTopics.ERASED).asBoolean()) {
             return null;
         }
         RecordedEvent event = new RecordedEvent(

@@ -967,22 +967,6 @@ abstract class HistoryContract {
     }
 
     @Test
-    void shouldRecordNoReplayedResultAndNoEventOfIt() throws Exception {
-        String topic = AGGREGATES + "flow/road/7";
-        new Partition()
-                .add(NOON, VAN, replayed(fix(topic, LONG_AGO, 1, "1"), ""))
-                .add(NOON, VAN, fix(topic, NOON, 1, "2"))
-                .recordWith(rule(AGGREGATES + "#", 3));
-        new Partition()
-                .add(NOON, VAN, event(EVENTS, "raised", "site/1", LONG_AGO, LONG_AGO, ", \"recorded\": false"))
-                .add(NOON, VAN, event(EVENTS, "raised", "site/2", NOON, NOON, ""))
-                .recordWith(ALL_EVENTS);
-
-        assertThat(payloads(VAN)).containsExactly("2");
-        assertThat(events(null)).containsExactly("raised site/2");
-    }
-
-    @Test
     void shouldTakeTheLastResultOfAnAggregateAsComplete() throws Exception {
         String topic = TrackerTopics.AGGREGATES + "flow/road/7";
         new Partition()

@@ -62,10 +62,7 @@ final class SeriesOracle {
                 ? any(random, random.nextBoolean() ? UNRELATED : ENDING)
                 : "{\"e\": {\"v\": " + value + "}}";
         int lon = random.nextInt(5) == 0 ? 2 : 1;
-        String topic = any(random, TOPICS);
-        // The history has no replayed results of aggregates.
-        sent.add(new Sent(
-                entity, topic, random.nextInt(MINUTES), lon, replayed && !topic.startsWith("$"), payload, value));
+        sent.add(new Sent(entity, any(random, TOPICS), random.nextInt(MINUTES), lon, replayed, payload, value));
         return sent.getLast();
     }
 

@@ -39,12 +39,6 @@ public final class TrackerTopics {
     public static final String ERASED = "erased";
 
     /**
-     * The member that is false in the payloads of the events that a replayed result of an aggregate causes. The
-     * recorder skips these events, as it skips that result.
-     */
-    public static final String RECORDED = "recorded";
-
-    /**
      * The prefix that replaces {@link #EVENTS} in an enter or exit that its collection does not detect. Such a record
      * stays in the Kafka topic {@code events}, where only the recorder uses it, to store complete visits.
      */

@@ -5,7 +5,6 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.OpenAlarm;
 import io.hereabouts.schemas.avro.PendingAlarm;
 import io.hereabouts.schemas.expression.ContentFilter.Verdict;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.status.TrackerLimit;
 import io.hereabouts.tracker.alarm.Alarm.Finding;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
@@ -385,9 +384,6 @@ final class OpenAlarms {
                 kind, occasion.where.entity(), rule, open, Math.max(time, open.getSince()), occasion.place.fix());
         if (occasion.isReplayed) {
             event.payload().put(TrackerEvent.REPLAYED, true);
-            if (TrackerTopics.isAggregate(open.getTopic())) {
-                event.payload().put(TrackerTopics.RECORDED, false);
-            }
         }
         events = events.isEmpty() ? new ArrayList<>() : events;
         events.add(event);

@@ -379,50 +379,6 @@ class AggregatesTest {
                 .containsExactly("{\"members\":0,\"reporting\":0}");
     }
 
-    private void replayFree(String replay, int second, int free) throws Exception {
-        tracker.publish(
-                "garage/1",
-                TrackerDriver.replayed(tracker.message("parking/state", "{\"free\": " + free + "}"), second)
-                        .setUserProperties(ReplayedProperty.marks(replay, UserPropertyNames.DEFAULT)));
-        pass(20);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "test: state, "})
-    void shouldLeaveNoAlarmOfAnUndoneReplayAtAPlace(String test) throws Exception {
-        tracker.useRules(PARKING + "alarms: {full: {topic: '$hereabouts/aggregates/parking/#', " + test
-                + "raise: payload.free < 5}}");
-        pass(10);
-        replayFree("a", 600, 1);
-        assertThat(requireNonNull(tracker.states().get("district/west")).getAlarms())
-                .hasSize(1);
-
-        tracker.undo("a");
-        pass(20);
-        assertThat(requireNonNull(tracker.states().get("district/west")).getAlarms())
-                .isEmpty();
-
-        replayFree("b", 0, 400);
-        assertThat(retained).containsEntry("district/west", "{free:400,members:2,reporting:1}");
-        assertThat(requireNonNull(tracker.states().get("district/west")).getAlarms())
-                .isEmpty();
-    }
-
-    @Test
-    void shouldKeepTheEventsOfReplayedResultsOutOfTheHistory() throws Exception {
-        tracker.useRules(
-                PARKING + "alarms: {full: {topic: '$hereabouts/aggregates/parking/#', raise: payload.free < 5}}");
-        pass(10);
-        replayFree("a", 0, 1);
-        Publication replayed = tracker.events().getLast();
-        report("garage/1", "{\"free\": 2}");
-        pass(20);
-        Publication live = tracker.events().getLast();
-
-        assertThat(TrackerDriver.payload(replayed).path("recorded")).hasToString("false");
-        assertThat(TrackerDriver.payload(live).has("recorded")).isFalse();
-    }
-
     @Test
     void shouldReturnToTheLiveResultAfterAReplayAndLeaveItsAlarmAlone() throws Exception {
         tracker.useRules(
