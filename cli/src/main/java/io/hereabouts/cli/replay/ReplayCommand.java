@@ -172,11 +172,14 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    /** The default console need not belong to the system that {@code --mqtt} or {@code --kafka} names. */
+    /** The default console need not belong to the system of another edge or another Kafka. */
     private boolean knowsConsole() throws InvalidSettingsException {
-        return mqtt == null
-                && (!spec.commandLine().getParseResult().hasMatchedOption("--kafka")
-                        || options.load().console().url().isPresent());
+        if (mqtt != null) {
+            return false;
+        }
+        StackSettings settings = options.load();
+        return settings.kafka().bootstrapServers().isEmpty()
+                || settings.console().url().isPresent();
     }
 
     private void compareWithEarlierReplays(ReplayConfig config)

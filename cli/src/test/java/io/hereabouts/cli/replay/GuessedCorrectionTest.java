@@ -29,6 +29,7 @@ class GuessedCorrectionTest {
     private static final String EARLIER = row("march/TE1", true, "cars");
 
     private final List<String> queries = new CopyOnWriteArrayList<>();
+    private String kafka = "--set=kafka.port=9092";
 
     @TempDir
     Path directory;
@@ -74,6 +75,14 @@ class GuessedCorrectionTest {
         assertThat(queries).hasSize(1);
     }
 
+    @Test
+    void shouldNotAskTheDefaultConsoleAboutAnotherKafka() throws IOException {
+        kafka = "--set=kafka.bootstrap-servers=other.invalid:9092";
+
+        assertThat(replay("corrected.csv", "cars", 200, EARLIER)).contains(PASSED);
+        assertThat(queries).isEmpty();
+    }
+
     private static String row(String topic, boolean isReplayed, String field) {
         return "{'topic':'%s','replayed':%s,'payload':{'time':'x','%s':381}}"
                 .formatted(topic, isReplayed, field)
@@ -103,7 +112,7 @@ class GuessedCorrectionTest {
             String port = "--set=console.port=" + console.getAddress().getPort();
             int code = Hereabouts.commandLine()
                     .setErr(new PrintWriter(err))
-                    .execute("replay", file.toString(), "--entity={/id}", port, "--tls");
+                    .execute("replay", file.toString(), "--entity={/id}", port, kafka, "--tls");
             assertThat(code).as(err.toString()).isEqualTo(2);
         } finally {
             console.stop(0);
