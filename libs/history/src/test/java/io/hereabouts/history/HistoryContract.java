@@ -671,6 +671,18 @@ abstract class HistoryContract {
     }
 
     @Test
+    void shouldFindTheFieldsThatNoMessageHas() throws Exception {
+        recordAtNoon("{'speed': 1, 'fuel': null}", "no JSON", "{'air': {'pm10': 7}, 'label': 'a\\u0000'}");
+        var all = new MessageSelection(TimeRange.ALL, null, null, null);
+        List<String> fields = List.of("speed", "fuel", "air", "air.pm10", "label", "sped");
+
+        assertThat(queries.missingFields(all, new FieldSearch(fields, /* needsNumber= */ false)))
+                .containsExactly("fuel", "sped");
+        assertThat(queries.missingFields(all, new FieldSearch(fields, /* needsNumber= */ true)))
+                .containsExactly("fuel", "air", "label", "sped");
+    }
+
+    @Test
     void shouldWarnOfTwoCountersInOneField() throws Exception {
         Partition log = new Partition();
         report(log, "fleet/meter/0", 1, "{'kwh': 5000}");
