@@ -52,10 +52,10 @@ final class PostgisMove {
     void runTo(PostgisWorld world) throws WorldUnavailableException {
         try (HistoryDatabase target = wiring.history()) {
             if (isDue(world, target)) {
-                try (MoveLock _ = MoveLock.acquire(wiring.postgis())) {
+                try (MoveLock lock = MoveLock.acquire(wiring.postgis())) {
                     // Another process may have finished the move just before.
                     if (isDue(world, target)) {
-                        switchTo(world, target);
+                        switchUnlessStopped(world, target, lock);
                     }
                 }
             }
@@ -91,7 +91,28 @@ final class PostgisMove {
         return (hasEntities.get() || hasHistory()) && !HistoryMove.isUsed(target);
     }
 
-    private void switchTo(PostgisWorld world, HistoryDatabase target)
+    /** A move can take hours, and can be repeated, so SIGINT and SIGTERM interrupt it. */
+    private void switchUnlessStopped(PostgisWorld world, HistoryDatabase target, MoveLock lock)
+            throws WorldUnavailableException, HistoryException {
+        Thread thread = Thread.currentThread();
+        AtomicBoolean isInterruptible = new AtomicBoolean(true);
+        ShutdownHook.onSignal(() -> {
+                    if (isInterruptible.getAndSet(false)) {
+                        thread.interrupt();
+                    }
+                })
+                .complete();
+        try {
+            switchTo(world, target, lock);
+        } finally {
+            if (!isInterruptible.getAndSet(false)) {
+                // An interrupted thread could not stop the embedded Kafka cleanly.
+                var _ = Thread.interrupted();
+            }
+        }
+    }
+
+    private void switchTo(PostgisWorld world, HistoryDatabase target, MoveLock lock)
             throws WorldUnavailableException, HistoryException {
         StackSettings settings = wiring.settings();
         WorldIdentity identity = WorldIdentity.of(world);
@@ -123,14 +144,14 @@ final class PostgisMove {
         identity.storeAsTargetOfMove(wiring);
         progress.accept("moving the world model to PostGIS");
         long entities = WorldMove.copy(wiring.kafka(), wiring.topics(), world);
+        lock.requireHeld();
         long rows = 0;
         if (hasHistory()) {
             try (HistoryDatabase source = HistoryDatabase.embedded(history)) {
-                rows = HistoryMove.copy(
-                        source,
-                        target,
-                        settings.history().maxBytes(),
-                        line -> progress.accept("moving the history to PostGIS: " + line));
+                rows = HistoryMove.copy(source, target, settings.history().maxBytes(), line -> {
+                    lock.requireHeld();
+                    progress.accept("moving the history to PostGIS: " + line);
+                });
             }
         } else {
             progress.accept("there is no history to move in " + history);
@@ -139,6 +160,7 @@ final class PostgisMove {
             throw new IllegalStateException("the move to " + wiring.postgis() + " has stopped, because another process"
                     + " has begun a move to another database; give all processes the same world.postgis.url");
         }
+        lock.requireHeld();
         identity.store(wiring);
         try {
             HistoryFile.delete(history.resolve("history.db"));

@@ -259,7 +259,8 @@ final class SelectedEntities {
             Batch batch = after(after, reach);
             batch.members().stream().filter(test).forEach(members::add);
             if (members.size() > MAX_AT_ONCE && selection.members() == null) {
-                throw new TooComplexException("the selection has more than " + MAX_AT_ONCE + " entities; select fewer");
+                throw new TooComplexException("the selection has more than " + MAX_AT_ONCE
+                        + " entities; divide it into several requests, each with a longer prefix or a smaller area");
             }
             after = batch.last();
         }

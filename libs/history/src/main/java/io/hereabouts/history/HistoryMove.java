@@ -54,7 +54,8 @@ public final class HistoryMove {
      * @param maxBytes the setting {@code history.max-bytes}, if it is set
      * @param progress receives a line for each table that has rows
      * @return the number of rows that were copied
-     * @throws HistoryException also if the history exceeds the limit of the target, whose recorder would delete rows
+     * @throws HistoryException also if the history exceeds the limit of the target, whose recorder would delete rows,
+     *     or if the thread is interrupted
      */
     public static long copy(
             HistoryDatabase sqlite, HistoryDatabase postgis, Optional<Long> maxBytes, Consumer<String> progress)
@@ -154,6 +155,9 @@ public final class HistoryMove {
                 table,
                 columns,
                 out -> from.scan(all, row -> {
+                    if (Thread.currentThread().isInterrupted()) {
+                        throw new SQLException("the thread was interrupted");
+                    }
                     List<@Nullable Object> values = new ArrayList<>(types.size());
                     for (int i = 0; i < types.size(); i++) {
                         values.add(value(from, row, i + 1, types.get(i)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.hereabouts.history.MessageSegment.Kind;
 import io.hereabouts.testkit.postgis.TestPostgis;
+import io.hereabouts.world.postgis.MoveLock;
 import io.hereabouts.world.postgis.PostgisConnection;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -101,6 +102,41 @@ final class HistoryMoveIT {
         copy(Optional.empty());
 
         assertThat(database.sql("SELECT entity FROM history.messages")).isEqualTo("van/7");
+    }
+
+    @Test
+    void shouldStopIfTheThreadIsInterrupted() throws Exception {
+        sqlite.write(sql -> {
+            addSegment(sql, 1, Kind.LIVE);
+            sql.update("INSERT INTO messages_1 (entity, time, hash, kafka_offset, arrived, replayed, topic)"
+                    + " VALUES ('van/7', 0, 0, 0, 0, false, 'fleet/7')");
+        });
+        try {
+            assertThatThrownBy(() -> HistoryMove.copy(
+                            sqlite,
+                            postgis,
+                            Optional.empty(),
+                            _ -> Thread.currentThread().interrupt()))
+                    .isInstanceOf(HistoryException.class);
+        } finally {
+            var _ = Thread.interrupted();
+        }
+
+        copy(Optional.empty());
+        assertThat(database.sql("SELECT entity FROM history.messages")).isEqualTo("van/7");
+    }
+
+    @Test
+    void shouldNoticeThatTheConnectionOfTheLockWasCut() throws Exception {
+        try (MoveLock lock =
+                MoveLock.acquire(PostgisConnection.of(database.url(), database.user(), database.password()))) {
+            lock.requireHeld();
+
+            database.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_locks WHERE locktype = 'advisory'"
+                    + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())");
+
+            assertThatThrownBy(lock::requireHeld).hasMessageContaining("was cut", "start again");
+        }
     }
 
     private void copy(Optional<Long> maxBytes) throws HistoryException {

@@ -12,6 +12,8 @@ import java.sql.Statement;
  */
 public final class MoveLock implements AutoCloseable {
 
+    private static final int CHECK_SECONDS = 10;
+
     private final Connection connection;
 
     private MoveLock(Connection connection) {
@@ -41,6 +43,23 @@ public final class MoveLock implements AutoCloseable {
         } catch (SQLException e) {
             throw new WorldUnavailableException("cannot lock " + target + " for the move: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Waits up to 10 s for the database to confirm the lock.
+     *
+     * @throws IllegalStateException if the connection was cut, so that another process may have taken the lock
+     */
+    public void requireHeld() {
+        try {
+            if (connection.isValid(CHECK_SECONDS)) {
+                return;
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot check the lock of the move: " + e.getMessage(), e);
+        }
+        throw new IllegalStateException("the move to PostGIS has stopped, and has lost nothing: the connection that"
+                + " keeps other processes out of the database was cut; start again to repeat it");
     }
 
     @Override
