@@ -7,7 +7,9 @@ import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +31,13 @@ final class ReplayPeriods {
     record Evaluated(
             long replay, Instant first, Instant last, boolean hasFixes, Set<String> untested, Set<String> undetected) {
 
-        private boolean replaces(Instant time, String event, String rule) {
-            boolean isOfAlarm = event.equals("raised") || event.equals("cleared");
-            return !time.isBefore(first) && !time.isAfter(last) && (isOfAlarm ? !untested.contains(rule) : hasFixes);
+        /** Returns a period for the rows without an id. */
+        static Evaluated withoutId(Instant first, Instant last) {
+            return new Evaluated(ReplayTable.NO_ID, first, last, /* hasFixes= */ true, Set.of(), Set.of());
+        }
+
+        boolean contains(Instant time) {
+            return !time.isBefore(first) && !time.isAfter(last);
         }
     }
 
@@ -40,17 +46,23 @@ final class ReplayPeriods {
 
     private final Map<Long, Integer> indexes = new HashMap<>();
 
-    private ReplayPeriods(List<Evaluated> all) {
+    /** The periods with positions in the same order, after the times of the visits without an id. */
+    private final List<Evaluated> withFixes = new ArrayList<>();
+
+    private ReplayPeriods(List<Evaluated> all, @Nullable Range<Instant> withoutId) {
         this.all = all;
         all.forEach(period -> indexes.put(period.replay, indexes.size()));
+        if (withoutId != null) {
+            withFixes.add(Evaluated.withoutId(withoutId.lowerEndpoint(), withoutId.upperEndpoint()));
+        }
+        all.stream().filter(Evaluated::hasFixes).forEach(withFixes::add);
     }
 
     static ReplayPeriods of(Sql sql, String entity) throws SQLException {
-        return new ReplayPeriods(sql.list(
-                new Select(COLUMNS, "replay_periods")
-                        .where("entity = ?", entity)
-                        .then("ORDER BY began, arrived"),
-                row -> read(sql, row)));
+        Select periods = new Select(COLUMNS, "replay_periods")
+                .where("entity = ?", entity)
+                .then("ORDER BY began, arrived");
+        return new ReplayPeriods(sql.list(periods, row -> read(sql, row)), FoundVisits.timesWithoutId(sql, entity));
     }
 
     private static Evaluated read(Sql sql, ResultSet row) throws SQLException {
@@ -74,20 +86,47 @@ final class ReplayPeriods {
         return index == null ? Instant.MIN : all.get(index).first;
     }
 
-    /** Returns whether a later replay replaces an event of a replay. */
-    boolean isReplaced(long replay, Instant time, String event, String rule) {
-        return laterThan(replay).stream().anyMatch(each -> each.replaces(time, event, rule));
+    /** Returns whether the positions of a later replay replace an event that is not of an alarm. */
+    boolean isReplaced(StoredEvent event) {
+        return laterThan(event.replay()).stream().anyMatch(each -> each.hasFixes && each.contains(event.time()));
     }
 
-    /** Returns whether the positions of a later replay begin at a time. */
-    boolean isReplacedFrom(long replay, Instant time) {
-        return laterThan(replay).stream().anyMatch(each -> each.hasFixes && each.first.equals(time));
+    /** Returns the periods that have tested an alarm or have events of it, the oldest replay first. */
+    List<Evaluated> testing(String rule, Set<Long> withEvents) {
+        return all.stream()
+                .filter(each -> !each.untested.contains(rule) || withEvents.contains(each.replay))
+                .toList();
     }
 
-    /** Returns whether the positions of an older replay go on after the period of a replay. */
-    boolean endsBeforeOlder(long replay) {
-        int index = indexes.getOrDefault(replay, 0);
-        return all.subList(0, index).stream().anyMatch(each -> each.hasFixes && each.last.isAfter(all.get(index).last));
+    /** Returns whether any period begins within some times. */
+    boolean beginsDuring(Range<Instant> times) {
+        return all.stream().anyMatch(each -> times.contains(each.first));
+    }
+
+    /**
+     * Returns the time at which the positions of another replay follow the last position of a replay. That is the end
+     * of its period, unless a gap follows. Returns null if nothing follows, or the replay has no positions.
+     */
+    @Nullable
+    Instant reachOf(long replay) {
+        Integer index = indexes.get(replay);
+        if (index == null || !all.get(index).hasFixes) {
+            return null;
+        }
+        Instant last = all.get(index).last;
+        boolean isCovered = withFixes.stream().anyMatch(each -> each.contains(last) && each.last.isAfter(last))
+                || laterThan(replay).stream().anyMatch(each -> each.hasFixes && each.contains(last));
+        return isCovered ? last : nextStartAfter(last);
+    }
+
+    /** Returns where the next period with positions begins; null if there is none. */
+    @Nullable
+    Instant nextStartAfter(Instant time) {
+        return withFixes.stream()
+                .map(Evaluated::first)
+                .filter(time::isBefore)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
     }
 
     /** Returns whether a collection has detected a kind of event during a replay, or else during the next one. */

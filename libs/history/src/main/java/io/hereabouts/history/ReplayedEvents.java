@@ -1,44 +1,44 @@
 package io.hereabouts.history;
 
-import static java.util.Objects.requireNonNull;
-
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
+import com.google.common.collect.SetMultimap;
 import io.hereabouts.history.Change.Event;
 import io.hereabouts.history.Change.Period;
-import io.hereabouts.history.VisitEdges.Edge;
+import io.hereabouts.model.text.Timestamps;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Decides which replayed events the history shows: those that do not lie in the period of a later replay of their
  * entity. The others are kept in {@code replaced_events}, and come back if that replay is undone. The
- * {@link ReplayedVisits} follow the same periods. A batch looks only at the times that it changes. Stateless.
+ * {@link ReplayedVisits} follow the same periods, and {@link VisitEdges} and {@link ReplayedAlarms} correct the events
+ * at their ends. A batch looks only at the times that it changes. Stateless.
  */
 final class ReplayedEvents {
 
     private static final int ENTITIES_PER_QUERY = 500;
-    private static final int TIMES_PER_QUERY = 500;
 
     private static final String COLUMNS = "entity, time, hash, publication_id, event, rule, geofence, since, lon, lat,"
             + " distance, reason, replayed, late, arrived, excerpt, payload, replay";
 
     private static final Range<Instant> ALL_TIMES = Range.closed(TimeRange.ALL.from(), TimeRange.ALL.to());
-
-    /** A replayed event of the tracker, which is either in {@code events} or in {@code replaced_events}. */
-    private record Stored(long hash, long replay, Edge edge, boolean isShown) {}
 
     private ReplayedEvents() {}
 
@@ -46,7 +46,7 @@ final class ReplayedEvents {
     static void apply(Sql sql, List<Change> changes) throws SQLException {
         Map<List<Object>, Period> periods = new LinkedHashMap<>();
         List<Event> events = new ArrayList<>();
-        Map<String, Long> replays = new HashMap<>();
+        SetMultimap<String, Long> replays = HashMultimap.create();
         Map<String, Range<Instant>> changed = new TreeMap<>();
         for (Change change : changes) {
             if (change instanceof Period period) {
@@ -67,7 +67,7 @@ final class ReplayedEvents {
         }
         for (var some : Lists.partition(List.copyOf(changed.entrySet()), ENTITIES_PER_QUERY)) {
             for (var each : withOverlaps(sql, some, replays)) {
-                reconcile(sql, each.getKey(), each.getValue());
+                reconcile(sql, each.getKey(), replays.get(each.getKey()), each.getValue());
             }
         }
     }
@@ -75,31 +75,50 @@ final class ReplayedEvents {
     /**
      * Returns the entities that have events or visits at their changed times, which more than one replay concerns.
      *
-     * @param replays any one of the replays that have changed each entity
+     * @param replays the replays that have changed each entity
      */
     private static List<Map.Entry<String, Range<Instant>>> withOverlaps(
-            Sql sql, List<Map.Entry<String, Range<Instant>>> changed, Map<String, Long> replays) throws SQLException {
+            Sql sql, List<Map.Entry<String, Range<Instant>>> changed, SetMultimap<String, Long> replays)
+            throws SQLException {
         List<Object> values = new ArrayList<>();
         for (int index = 0; index < changed.size(); index++) {
             String entity = changed.get(index).getKey();
             Range<Instant> times = changed.get(index).getValue();
-            long replay = requireNonNull(replays.get(entity));
+            long replay = replays.get(entity).iterator().next();
             Collections.addAll(values, index, entity, replay, times.lowerEndpoint(), times.upperEndpoint());
+            values.addAll(FoundVisits.earliestStarts(times.lowerEndpoint()));
         }
-        String listed = "(WITH listed (number, listed_id, listed_replay, listed_from, listed_to) AS ("
-                + Sql.rows(changed.size(), 5) + ") SELECT * FROM listed) found";
-        String ofOther = "(replay <> listed_replay OR EXISTS (SELECT 1 FROM replay_periods p"
-                + " WHERE p.entity = listed_id AND p.replay <> listed_replay AND p.last_time >= listed_from))";
-        String continuesOther = "entered < (SELECT first_time FROM replay_periods p"
-                + " WHERE p.entity = listed_id AND p.replay = listed_replay)";
+        String starts = IntStream.range(0, FoundVisits.CLASSES)
+                .mapToObj(each -> ", listed_start" + each)
+                .collect(Collectors.joining());
+        String listed = "(WITH listed (number, listed_id, listed_replay, listed_from, listed_to" + starts + ") AS ("
+                + Sql.rows(changed.size(), 5 + FoundVisits.CLASSES) + ") SELECT * FROM listed) found";
+        String otherPeriod = "SELECT 1 FROM replay_periods p WHERE p.entity = listed_id AND p.replay <> listed_replay";
+        String hasOther = "EXISTS (" + otherPeriod + ")";
+        String otherGoesOn = "EXISTS (" + otherPeriod + " AND p.last_time >= listed_from)";
+        String ofOther = "(replay <> listed_replay OR " + otherGoesOn + ")";
+        String start =
+                "(SELECT first_time FROM replay_periods p WHERE p.entity = listed_id AND p.replay = listed_replay)";
+        String continuesOther = "(entered < " + start + " OR (entered = " + start + " AND " + hasOther + "))";
         String event = "replayed AND time >= listed_from AND time <= listed_to";
-        String visit = ReplayedVisits.END + " >= listed_from AND entered <= listed_to";
-        String overlaps = String.join(
-                " OR ",
+        String alarm = "replayed AND " + ReplayedAlarms.IS_OF_ALARM;
+        List<String> overlaps = Lists.newArrayList(
                 hasRow("replaced_events", event),
-                hasRow("events", event + " AND " + ofOther),
-                hasRow("replayed_visits", visit + " AND (" + ofOther + " OR " + continuesOther + ")"));
-        return sql.list(new Select("number", listed, values).where(overlaps), row -> changed.get(row.getInt(1)));
+                hasRow("events", event + " AND (" + ofOther + " OR (" + alarm + " AND " + hasOther + "))"),
+                hasRow(
+                        "replayed_visits",
+                        FoundVisits.IS_OPEN + " AND (" + otherGoesOn + " OR (replay = listed_replay AND "
+                                + continuesOther + "))"),
+                // What is open at the end of a period lasts until the next period begins.
+                "(listed_from <= " + start + " AND " + hasOther + " AND ("
+                        + hasRow("replayed_visits", FoundVisits.IS_OPEN) + " OR " + hasRow("events", alarm) + "))");
+        for (int each = 0; each < FoundVisits.CLASSES; each++) {
+            String touches = FoundVisits.touches(each, "listed_start" + each, "listed_from", "listed_to");
+            overlaps.add(hasRow("replayed_visits", touches + " AND (" + ofOther + " OR " + continuesOther + ")"));
+        }
+        return sql.list(
+                new Select("number", listed, values).where(String.join(" OR ", overlaps)),
+                row -> changed.get(row.getInt(1)));
     }
 
     private static String hasRow(String table, String condition) {
@@ -125,75 +144,89 @@ final class ReplayedEvents {
                 withRest.addAll(sql.list(
                         new Select("DISTINCT entity", table).where(isListed, some.toArray()), row -> row.getString(1)));
             }
+            withRest.addAll(sql.list(
+                    new Select("DISTINCT entity", "events")
+                            .where("replayed AND " + ReplayedAlarms.IS_OF_ALARM + " AND " + isListed, some.toArray()),
+                    row -> row.getString(1)));
             for (String entity : withRest) {
-                reconcile(sql, entity, ALL_TIMES);
+                reconcile(sql, entity, Set.of(), ALL_TIMES);
             }
         }
     }
 
-    /** Makes the replayed events and visits of an entity agree with its periods, after a change at some times. */
-    private static void reconcile(Sql sql, String entity, Range<Instant> changed) throws SQLException {
+    /** Makes the replayed events and visits of an entity agree with its periods, after replays have changed some times. */
+    private static void reconcile(Sql sql, String entity, Set<Long> replays, Range<Instant> times) throws SQLException {
         ReplayPeriods periods = ReplayPeriods.of(sql, entity);
+        // A visit that has now ended may have lasted through the gap after its replay.
+        Range<Instant> changed = times;
+        for (long replay : replays) {
+            Instant reach = periods.reachOf(replay);
+            changed = reach == null ? changed : changed.span(Range.singleton(reach));
+        }
         VisitEdges edges = ReplayedVisits.reconcile(sql, entity, periods, changed);
-        List<Stored> events =
-                read(sql, entity, "time >= ? AND time <= ?", changed.lowerEndpoint(), changed.upperEndpoint());
-        List<Instant> beyond =
-                edges.times().filter(time -> !changed.contains(time)).distinct().toList();
-        for (List<Instant> some : Lists.partition(beyond, TIMES_PER_QUERY)) {
-            read(sql, entity, "time IN " + Sql.placeholders(some.size()), some.toArray()).stream()
-                    .filter(event -> edges.has(event.edge))
-                    .forEach(events::add);
-        }
-        Set<Stored> wanted = new HashSet<>();
-        Set<Edge> withEvent = new HashSet<>();
-        for (Stored event : events) {
-            Edge edge = event.edge;
-            if (!periods.isReplaced(event.replay, edge.time(), edge.event(), edge.collection())
-                    && !edges.isObsolete(edge)) {
-                wanted.add(event);
-                withEvent.add(edge);
+        List<StoredEvent> events = StoredEvent.read(
+                sql, entity, "time >= ? AND time <= ?", changed.lowerEndpoint(), changed.upperEndpoint());
+        boolean changesAlarm =
+                events.removeIf(event -> ReplayedAlarms.isOfAlarm(event.edge().event()));
+        events.addAll(edges.readBeyondChanged(sql, entity));
+        Set<StoredEvent> wanted = edges.select(events);
+        show(sql, entity, events, wanted);
+        edges.addMissingEvents(sql, entity, wanted);
+        for (StoredEvent event : wanted) {
+            Instant since = edges.sinceOf(event.edge(), event.since());
+            if (!since.equals(event.since())) {
+                setSince(sql, entity, event, since);
             }
         }
-        // An event exactly at the beginning or end of a later period stays if that replay could not know it.
-        for (Stored event : events) {
-            if (edges.isShownFrom(event.replay, event.edge) && withEvent.add(event.edge)) {
-                wanted.add(event);
+        if (changesAlarm || periods.beginsDuring(changed) || AddedEvents.hasAlarmDuring(sql, entity, changed)) {
+            List<StoredEvent> ofAlarms = StoredEvent.read(sql, entity, ReplayedAlarms.IS_OF_ALARM);
+            ReplayedAlarms.Outcome alarms = ReplayedAlarms.of(ofAlarms, periods);
+            show(sql, entity, ofAlarms, alarms.shown());
+            AddedEvents.replace(sql, entity, ALL_TIMES, edge -> ReplayedAlarms.isOfAlarm(edge.event()), alarms.added());
+        }
+    }
+
+    /** Lets the {@code exit} of a visit that was joined or cut name the start of the visit that the history shows. */
+    private static void setSince(Sql sql, String entity, StoredEvent event, Instant since) throws SQLException {
+        String row = "entity = ? AND time = ? AND hash = ?";
+        Select payload = new Select("payload", "events").where(row, entity, event.time(), event.hash());
+        for (String json : sql.list(payload, each -> each.getString(1))) {
+            try {
+                ObjectNode members = JsonMappers.PLAIN.readValue(json, ObjectNode.class);
+                members.put("since", Timestamps.format(since.toEpochMilli()));
+                sql.update(
+                        "UPDATE events SET since = ?, payload = ? WHERE " + row,
+                        since,
+                        members.toString(),
+                        entity,
+                        event.time(),
+                        event.hash());
+            } catch (JsonProcessingException e) {
+                throw new IllegalStateException("A stored event of " + entity + " is no JSON object", e);
             }
         }
-        move(
-                sql,
-                entity,
-                "events",
-                "replaced_events",
-                events.stream().filter(each -> each.isShown && !wanted.contains(each)));
-        move(
-                sql,
-                entity,
-                "replaced_events",
-                "events",
-                events.stream().filter(each -> !each.isShown && wanted.contains(each)));
-        edges.addMissingEvents(sql, entity, withEvent);
     }
 
-    private static List<Stored> read(Sql sql, String entity, String times, Object... values) throws SQLException {
-        List<Stored> events = new ArrayList<>();
-        for (String table : List.of("events", "replaced_events")) {
-            events.addAll(sql.list(
-                    new Select("hash, replay, event, rule, geofence, time", table)
-                            .where("entity = ? AND replayed AND (" + VisitEdges.IS_ADDED + ") IS NOT TRUE", entity)
-                            .where(times, values),
-                    row -> new Stored(
-                            row.getLong(1),
-                            row.getLong(2),
-                            new Edge(row.getString(3), row.getString(4), row.getString(5), sql.time(row, 6)),
-                            table.equals("events"))));
-        }
-        return events;
-    }
-
-    private static void move(Sql sql, String entity, String from, String to, Stream<Stored> events)
+    /** Moves the wanted ones of some events to {@code events}, and the others to {@code replaced_events}. */
+    private static void show(Sql sql, String entity, List<StoredEvent> events, Set<StoredEvent> wanted)
             throws SQLException {
-        List<List<?>> keys = events.<List<?>>map(each -> List.of(entity, each.edge.time(), each.hash))
+        move(
+                sql,
+                entity,
+                "events",
+                "replaced_events",
+                events.stream().filter(each -> each.isShown() && !wanted.contains(each)));
+        move(
+                sql,
+                entity,
+                "replaced_events",
+                "events",
+                events.stream().filter(each -> !each.isShown() && wanted.contains(each)));
+    }
+
+    private static void move(Sql sql, String entity, String from, String to, Stream<StoredEvent> events)
+            throws SQLException {
+        List<List<?>> keys = events.<List<?>>map(each -> List.of(entity, each.time(), each.hash()))
                 .toList();
         String row = " FROM " + from + " WHERE entity = ? AND time = ? AND hash = ?";
         sql.batch(

@@ -3,9 +3,9 @@ package io.hereabouts.history;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
-import io.hereabouts.history.Change.Event;
+import io.hereabouts.history.FoundVisits.Found;
 import io.hereabouts.history.ReplayPeriods.Evaluated;
-import io.hereabouts.history.VisitEdges.Edge;
+import io.hereabouts.history.StoredEvent.Edge;
 import io.hereabouts.history.VisitEdges.Shown;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -17,17 +17,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the replayed rows of {@code visits} from the visits that each replay has found. The periods of later replays
- * are cut out of a visit, and the parts that meet at the end of a period are joined. If a replay corrects one fix in
- * the middle of a stay, that stay therefore remains one visit. Stateless.
+ * Derives the replayed rows of {@code visits} from the {@link FoundVisits}. A replay decides about its own period, and
+ * a visit that is open at the end of that period lasts until the next one begins. The periods of later replays are cut
+ * out of a visit, and the parts that meet are joined. The result thus depends neither on the order in which adjoining
+ * files are replayed, nor on the state from which the tracker has continued. Stateless.
  */
 final class ReplayedVisits {
-
-    /** The {@link Visit#end} of a row of {@code replayed_visits}, as its index has it. */
-    static final String END = "coalesce(exited, entered)";
 
     private static final Comparator<Part> IN_ORDER = Comparator.comparing((Part part) -> part.visit.geofence)
             .thenComparing(part -> part.visit.collection)
@@ -46,45 +45,17 @@ final class ReplayedVisits {
             return exited == null ? entered : exited;
         }
 
-        Edge enter() {
-            return new Edge("enter", collection, geofence, entered);
-        }
-
-        Edge exit() {
-            return new Edge("exit", collection, geofence, end());
-        }
-
         Visit during(Instant from, @Nullable Instant to) {
             return new Visit(geofence, collection, from, to, arrived);
         }
     }
 
-    private record Part(long replay, Visit visit) {}
+    /** @param isCut whether a period has made this end of a visit, so that the replay has no event for it */
+    private record End(long replay, boolean isCut) {}
 
-    /** A visit of the history, with the replays that have found its beginning and its end. */
-    private record Whole(long firstReplay, long lastReplay, Visit visit) {}
+    private record Part(End first, End last, Visit visit) {}
 
     private ReplayedVisits() {}
-
-    /** Stores the visits of replayed {@code enter} and {@code exit} events, apart from those of other replays. */
-    static void store(Sql sql, List<Event> events) throws SQLException {
-        sql.batch(
-                "INSERT INTO replayed_visits VALUES (?, ?, ?, ?, ?, ?, ?)"
-                        + " ON CONFLICT (entity, replay, entered, geofence, collection)"
-                        + " DO UPDATE SET exited = excluded.exited, arrived = excluded.arrived",
-                events,
-                change -> {
-                    RecordedEvent event = change.details();
-                    return Arrays.<@Nullable Object>asList(
-                            event.entity(),
-                            change.replay(),
-                            event.since(),
-                            event.geofence(),
-                            event.rule(),
-                            event.event().equals("exit") ? event.time() : null,
-                            change.arrived());
-                });
-    }
 
     /**
      * Rewrites the replayed visits of an entity that touch some times, as far as they differ from what its replays have
@@ -93,36 +64,29 @@ final class ReplayedVisits {
     static VisitEdges reconcile(Sql sql, String entity, ReplayPeriods periods, Range<Instant> changed)
             throws SQLException {
         Map<String, Range<Instant>> wider = new HashMap<>();
-        List<Part> all = foundAround(sql, entity, changed, wider);
-        VisitEdges edges = new VisitEdges(geofence -> wider.getOrDefault(geofence, changed));
+        List<Found> all = foundAround(sql, entity, periods, changed, wider);
+        VisitEdges edges = new VisitEdges(periods, all, changed, wider);
         List<Part> parts = new ArrayList<>();
-        for (Part found : all) {
-            edges.addFound(found.visit.enter());
-            if (found.visit.exited != null) {
-                edges.addFound(found.visit.exit());
-            }
-            List<Visit> rest = withoutUndoneStart(found, all, periods);
-            for (Evaluated period : periods.laterThan(found.replay)) {
+        for (Found found : all) {
+            List<Part> rest = ownPart(found, all, periods);
+            for (Evaluated period : periods.laterThan(found.replay())) {
                 rest = rest.stream()
-                        .flatMap(visit -> outside(period, visit).stream())
+                        .flatMap(part -> outside(period, part).stream())
                         .toList();
             }
-            rest.forEach(visit -> parts.add(new Part(found.replay, visit)));
+            parts.addAll(rest);
         }
         Set<Visit> wanted = new HashSet<>();
-        for (Whole joined : joined(parts)) {
-            Whole whole = fromFirstFix(joined, periods);
-            if (whole != null) {
+        for (Part whole : joined(parts)) {
+            // The first fix of a replay can end a visit that it has continued, and of which nothing else is left.
+            if (!whole.first.isCut || whole.visit.entered.isBefore(whole.visit.end()) || isOpen(whole, all)) {
                 wanted.add(whole.visit);
                 addEdges(whole, periods, edges);
             }
         }
-        Set<Visit> shown = new HashSet<>();
-        for (Part part : shownDuring(sql, entity, null, changed)) {
-            shown.add(part.visit);
-        }
+        Set<Visit> shown = new HashSet<>(shownDuring(sql, entity, null, changed));
         for (var each : wider.entrySet()) {
-            shownDuring(sql, entity, each.getKey(), each.getValue()).forEach(part -> shown.add(part.visit));
+            shown.addAll(shownDuring(sql, entity, each.getKey(), each.getValue()));
         }
         sql.batch(
                 "DELETE FROM visits WHERE entity = ? AND entered = ? AND geofence = ? AND collection = ? AND replayed",
@@ -139,161 +103,159 @@ final class ReplayedVisits {
         return edges;
     }
 
+    private static boolean isOpen(Part whole, List<Found> all) {
+        return all.stream()
+                .anyMatch(found -> found.isOpen()
+                        && found.replay() == whole.last.replay
+                        && found.geofence().equals(whole.visit.geofence)
+                        && found.end().equals(whole.visit.end()));
+    }
+
     /**
      * Returns the found visits that touch some times, and those that can be joined with them.
      *
      * @param wider receives the times of the geofences whose visits reach further
      */
-    private static List<Part> foundAround(
-            Sql sql, String entity, Range<Instant> changed, Map<String, Range<Instant>> wider) throws SQLException {
-        Map<String, List<Part>> byGeofence = new HashMap<>();
-        for (Part part : foundDuring(sql, entity, null, changed)) {
-            byGeofence
-                    .computeIfAbsent(part.visit.geofence, _ -> new ArrayList<>())
-                    .add(part);
-        }
-        List<Part> all = new ArrayList<>();
+    private static List<Found> foundAround(
+            Sql sql, String entity, ReplayPeriods periods, Range<Instant> changed, Map<String, Range<Instant>> wider)
+            throws SQLException {
+        Map<String, List<Found>> byGeofence = foundDuring(sql, entity, null, periods, changed).stream()
+                .collect(Collectors.groupingBy(Found::geofence));
+        List<Found> all = new ArrayList<>();
         for (var each : byGeofence.entrySet()) {
-            List<Part> parts = each.getValue();
-            for (Range<Instant> read = changed; !read.equals(span(read, parts)); ) {
-                read = span(read, parts);
+            List<Found> visits = each.getValue();
+            for (Range<Instant> read = changed; !read.equals(span(read, visits, periods)); ) {
+                read = span(read, visits, periods);
                 wider.put(each.getKey(), read);
-                parts = foundDuring(sql, entity, each.getKey(), read);
+                visits = foundDuring(sql, entity, each.getKey(), periods, read);
             }
-            all.addAll(parts);
+            all.addAll(visits);
         }
         return all;
     }
 
-    private static Range<Instant> span(Range<Instant> times, List<Part> parts) {
-        return parts.stream()
-                .map(part -> Range.encloseAll(List.of(part.visit.entered, part.visit.end())))
-                .reduce(times, Range::span);
+    private static List<Found> foundDuring(
+            Sql sql, String entity, @Nullable String geofence, ReplayPeriods periods, Range<Instant> times)
+            throws SQLException {
+        return FoundVisits.during(sql, entity, geofence, times).stream()
+                .filter(found -> !found.isOpen() || timesOf(found, periods).isConnected(times))
+                .toList();
     }
 
-    /**
-     * A replay has no fix for the time before its period. If a later replay has ended the visit that it has continued,
-     * its own visit therefore begins with the period. Returns null if nothing is left then.
-     */
-    private static @Nullable Whole fromFirstFix(Whole whole, ReplayPeriods periods) {
-        Instant start = periods.startOf(whole.firstReplay);
-        if (!whole.visit.entered.isBefore(start)) {
-            return whole;
+    private static Range<Instant> span(Range<Instant> times, List<Found> visits, ReplayPeriods periods) {
+        return visits.stream().map(found -> timesOf(found, periods)).reduce(times, Range::span);
+    }
+
+    private static Range<Instant> timesOf(Found found, ReplayPeriods periods) {
+        Instant reach = found.isOpen() ? periods.reachOf(found.replay()) : null;
+        return Range.encloseAll(List.of(found.entered(), found.end(), reach == null ? found.end() : reach));
+    }
+
+    /** Returns what a replay knows of a visit: nothing before its period, and an open visit until the next period. */
+    private static List<Part> ownPart(Found found, List<Found> all, ReplayPeriods periods) {
+        Instant start = periods.startOf(found.replay());
+        Instant reach = found.isOpen() ? periods.reachOf(found.replay()) : continuedAt(found, all, periods);
+        Visit visit = new Visit(
+                found.geofence(),
+                found.collection(),
+                Comparators.max(found.entered(), start),
+                reach == null ? found.exited() : Comparators.max(reach, found.end()),
+                found.arrived());
+        var first = new End(found.replay(), found.entered().isBefore(start));
+        return found.end().isBefore(start)
+                ? List.of()
+                : List.of(new Part(first, new End(found.replay(), reach != null), visit));
+    }
+
+    /** Returns where a replay has continued a visit without a replay id, which is never marked as open; else null. */
+    private static @Nullable Instant continuedAt(Found found, List<Found> all, ReplayPeriods periods) {
+        if (found.replay() != ReplayTable.NO_ID) {
+            return null;
         }
-        return start.isBefore(whole.visit.end())
-                ? new Whole(whole.firstReplay, whole.lastReplay, whole.visit.during(start, whole.visit.exited))
-                : null;
+        boolean isContinued = all.stream()
+                .anyMatch(other -> other.entered().equals(found.entered())
+                        && other.geofence().equals(found.geofence())
+                        && other.collection().equals(found.collection())
+                        && periods.startOf(other.replay()).isAfter(found.end()));
+        return isContinued ? periods.nextStartAfter(found.end()) : null;
     }
 
-    private static void addEdges(Whole whole, ReplayPeriods periods, VisitEdges edges) {
+    private static void addEdges(Part whole, ReplayPeriods periods, VisitEdges edges) {
         Visit visit = whole.visit;
-        boolean lacksEnter =
-                !edges.isFound(visit.enter()) && periods.detects(whole.firstReplay, visit.collection, "enter");
-        edges.addShown(visit.enter(), new Shown(whole.firstReplay, visit.entered, visit.arrived, lacksEnter));
+        addEdge("enter", visit.entered, whole.first, visit, periods, edges);
         if (visit.exited != null) {
-            // A visit that was open at the end of its replay stays open, unless another replay goes on without it.
-            boolean needsExit = (periods.isReplacedFrom(whole.lastReplay, visit.exited)
-                            || periods.endsBeforeOlder(whole.lastReplay))
-                    && periods.detects(whole.lastReplay, visit.collection, "exit");
-            edges.addShown(visit.exit(), new Shown(whole.lastReplay, visit.entered, visit.arrived, needsExit));
+            addEdge("exit", visit.exited, whole.last, visit, periods, edges);
         }
     }
 
-    /**
-     * A visit that begins before the period of its replay continues the visit of another replay, which may have been
-     * undone. It therefore reaches back only to the end of a visit that is left.
-     */
-    private static List<Visit> withoutUndoneStart(Part found, List<Part> all, ReplayPeriods periods) {
-        Visit visit = found.visit;
-        Instant start = periods.startOf(found.replay);
-        if (!visit.entered.isBefore(start)) {
-            return List.of(visit);
-        }
-        Instant entered = all.stream()
-                .filter(other -> periods.startOf(other.replay).isBefore(start)
-                        && other.visit.geofence.equals(visit.geofence)
-                        && other.visit.collection.equals(visit.collection)
-                        && !other.visit.end().isBefore(visit.entered))
-                .map(other -> other.visit.end())
-                .reduce(start, Comparators::min);
-        return entered.isBefore(visit.end()) ? List.of(visit.during(entered, visit.exited)) : List.of();
+    private static void addEdge(
+            String event, Instant time, End end, Visit visit, ReplayPeriods periods, VisitEdges edges) {
+        boolean needsEvent = end.isCut && periods.detects(end.replay, visit.collection, event);
+        edges.addShown(
+                new Edge(event, visit.collection, visit.geofence, time),
+                new Shown(end.replay, visit.entered, visit.arrived, needsEvent));
     }
 
     private static List<?> keyOf(String entity, Visit visit) {
         return List.of(entity, visit.entered, visit.geofence, visit.collection);
     }
 
-    private static List<Part> foundDuring(Sql sql, String entity, @Nullable String geofence, Range<Instant> times)
-            throws SQLException {
-        return read(sql, "replay", "replayed_visits", END + " >= ? AND entered <= ?", entity, geofence, times);
-    }
-
-    private static List<Part> shownDuring(Sql sql, String entity, @Nullable String geofence, Range<Instant> times)
-            throws SQLException {
-        return read(sql, "0", "visits", "replayed AND entered >= ? AND entered <= ?", entity, geofence, times);
-    }
-
-    private static List<Part> read(
-            Sql sql,
-            String replay,
-            String table,
-            String during,
-            String entity,
-            @Nullable String geofence,
-            Range<Instant> times)
+    private static List<Visit> shownDuring(Sql sql, String entity, @Nullable String geofence, Range<Instant> times)
             throws SQLException {
         return sql.list(
-                new Select(replay + ", geofence, collection, entered, exited, arrived", table)
+                new Select("geofence, collection, entered, exited, arrived", "visits")
                         .where("entity = ?", entity)
                         .whereGiven("geofence = ?", geofence)
-                        .where(during, times.lowerEndpoint(), times.upperEndpoint()),
-                row -> new Part(
-                        row.getLong(1),
-                        new Visit(
-                                row.getString(2),
-                                row.getString(3),
-                                sql.time(row, 4),
-                                sql.optionalTime(row, 5),
-                                sql.time(row, 6))));
+                        .where(
+                                "replayed AND entered >= ? AND entered <= ?",
+                                times.lowerEndpoint(),
+                                times.upperEndpoint()),
+                row -> new Visit(
+                        row.getString(1),
+                        row.getString(2),
+                        sql.time(row, 3),
+                        sql.optionalTime(row, 4),
+                        sql.time(row, 5)));
     }
 
-    private static List<Visit> outside(Evaluated period, Visit visit) {
+    private static List<Part> outside(Evaluated period, Part part) {
+        Visit visit = part.visit;
         if (!period.hasFixes()
                 || visit.entered.isAfter(period.last())
                 || visit.end().isBefore(period.first())) {
-            return List.of(visit);
+            return List.of(part);
         }
-        List<Visit> rest = new ArrayList<>();
+        End cut = new End(part.first.replay, /* isCut= */ true);
+        List<Part> rest = new ArrayList<>();
         if (visit.entered.isBefore(period.first())) {
-            rest.add(visit.during(visit.entered, period.first()));
+            rest.add(new Part(part.first, cut, visit.during(visit.entered, period.first())));
         }
         if (visit.end().isAfter(period.last())) {
-            rest.add(visit.during(period.last(), visit.exited));
+            rest.add(new Part(cut, part.last, visit.during(period.last(), visit.exited)));
         }
         return rest;
     }
 
     /** Joins the parts from different replays that touch or overlap. Within one replay, an exit ends a visit. */
-    private static List<Whole> joined(List<Part> parts) {
+    private static List<Part> joined(List<Part> parts) {
         parts.sort(IN_ORDER);
-        List<Whole> whole = new ArrayList<>();
+        List<Part> whole = new ArrayList<>();
         for (Part next : parts) {
             Visit last = whole.isEmpty() ? null : whole.getLast().visit;
             if (last != null
                     && last.geofence.equals(next.visit.geofence)
                     && last.collection.equals(next.visit.collection)
                     && !next.visit.entered.isAfter(last.end())
-                    && (whole.getLast().lastReplay != next.replay || next.visit.entered.isBefore(last.end()))) {
-                Whole before = whole.removeLast();
-                long lastReplay = next.visit.end().isBefore(last.end()) ? before.lastReplay : next.replay;
+                    && (whole.getLast().last.replay != next.first.replay || next.visit.entered.isBefore(last.end()))) {
+                Part before = whole.removeLast();
                 Instant exited = Comparators.max(last.end(), next.visit.end());
                 Instant arrived = Comparators.max(last.arrived, next.visit.arrived);
-                whole.add(new Whole(
-                        before.firstReplay,
-                        lastReplay,
+                whole.add(new Part(
+                        before.first,
+                        next.visit.end().isBefore(last.end()) ? before.last : next.last,
                         new Visit(last.geofence, last.collection, last.entered, exited, arrived)));
             } else {
-                whole.add(new Whole(next.replay, next.replay, next.visit));
+                whole.add(next);
             }
         }
         return whole;

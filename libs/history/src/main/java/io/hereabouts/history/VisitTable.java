@@ -54,22 +54,25 @@ final class VisitTable {
                     ELSE excluded.exited END""", events, VisitTable::row);
         List<Event> replayed =
                 events.stream().filter(event -> event.details().replayed()).toList();
-        ReplayedVisits.store(sql, replayed);
+        FoundVisits.store(sql, replayed);
         deleteIfLive(sql, replayed, event -> row(event).subList(0, 4));
     }
 
     /**
-     * Deletes the replayed visits that repeat a live visit, as those from a device's own log do.
+     * Deletes the replayed visits that repeat a live visit, as those from a device's own log do. The live visits to
+     * a geofence do not overlap, so only the last one that begins in time is tested.
      *
      * @param key returns the entity, the time of entering, the geofence and the collection of a visit
      */
     static <T> void deleteIfLive(Sql sql, List<T> visits, Function<T, List<?>> key) throws SQLException {
         sql.batch("""
                 DELETE FROM visits WHERE entity = ? AND entered = ? AND geofence = ? AND collection = ? AND replayed
-                AND EXISTS (SELECT 1 FROM visits live WHERE NOT live.replayed AND live.entity = visits.entity
+                AND (SELECT live.exited IS NULL OR live.exited > visits.entered FROM visits live
+                    WHERE NOT live.replayed AND live.entity = visits.entity
                     AND live.geofence = visits.geofence AND live.collection = visits.collection
+                    AND live.entered <= coalesce(visits.exited, visits.entered)
                     AND (live.entered <= visits.entered OR live.entered < visits.exited)
-                    AND (live.exited IS NULL OR live.exited > visits.entered))""", visits, key);
+                    ORDER BY live.entered DESC LIMIT 1)""", visits, key);
     }
 
     private static List<?> row(Event change) {

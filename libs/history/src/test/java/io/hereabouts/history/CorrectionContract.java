@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
 import io.hereabouts.history.HistoryContract.Partition;
 import io.hereabouts.history.HistoryCorrections.ListedReplay;
 import io.hereabouts.model.entity.EntityScope;
@@ -24,14 +25,17 @@ import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,12 +52,13 @@ abstract class CorrectionContract {
 
     private static final Instant EIGHT = Instant.parse("2024-03-04T08:00:00Z");
 
-    private final HistoryContract history;
+    final HistoryContract history;
     private Partition messages;
     private Partition events;
     private Instant now = NOON;
     private Runnable onFix = () -> {};
     private List<String> undetected = List.of();
+    private boolean hasAlarm;
 
     CorrectionContract(HistoryContract history) {
         this.history = history;
@@ -75,6 +80,7 @@ abstract class CorrectionContract {
         now = NOON;
         onFix = () -> {};
         undetected = List.of();
+        hasAlarm = false;
         messages = history.new Partition();
         events = history.new Partition();
         history.database.write(sql -> {
@@ -142,6 +148,11 @@ abstract class CorrectionContract {
     private void visit(String replay, String site, int entered, int left) {
         event(replay, "enter", site, entered, entered);
         event(replay, "exit", site, entered, left);
+    }
+
+    private void openVisit(String replay, String site, int entered, int lastFix) {
+        event(replay, "enter", site, entered, entered);
+        stillAt(replay, site, entered, lastFix);
     }
 
     private void request(CorrectionRequest request) {
@@ -391,19 +402,154 @@ abstract class CorrectionContract {
 
     /** Replays one fix a minute as the tracker does if it knows no state: at the site for an x, and away for a dot. */
     private void trip(String replay, int first, String fixes) {
-        int since = -1;
+        var _ = trip(replay, first, fixes, -1);
+    }
+
+    /**
+     * @param entered the start of the visit that the replay continues, or -1
+     * @return the same for the visit that is open at the end
+     */
+    private int trip(String replay, int first, String fixes, int entered) {
+        int since = entered;
         for (int minute = first; minute < first + fixes.length(); minute++) {
             period(replay, first, minute, true);
             boolean isInside = fixes.charAt(minute - first) == 'x';
             if (isInside != (since >= 0)) {
                 event(replay, isInside ? "enter" : "exit", "site/1", isInside ? minute : since, minute);
+                if (hasAlarm) {
+                    event(replay, isInside ? "raised" : "cleared", "site/1", isInside ? minute : since, minute);
+                }
                 since = isInside ? minute : -1;
             }
             if (isInside) {
-                event(TrackerTopics.VISITS, replay, "exit", "site/1", since, minute);
+                stillAt(replay, "site/1", since, minute);
             }
             onFix.run();
         }
+        return since;
+    }
+
+    private void stillAt(String replay, String site, int since, int minute) {
+        String members = ", \"replayed\": true, \"reason\": \"open\"";
+        Publication event = Publications.event(TrackerTopics.VISITS, "exit", site, at(since), at(minute), members);
+        events.add(tick(), VAN, of(replay, event));
+    }
+
+    @Test
+    void shouldKeepAVisitThroughTheNightsIfTheNewestDayIsReplayedFirst() throws Exception {
+        trip("wednesday", 1200, "xx.");
+        trip("tuesday", 600, "xxx");
+        assertThat(visits()).containsExactly("site/1 600-1202");
+        trip("monday", 0, ".xx");
+        assertThat(visits()).containsExactly("site/1 1-1202");
+        assertThat(events()).containsExactly("enter 1", "exit 1202");
+        Select exit = new Select("since, payload", "events").where("event = 'exit'");
+        List<String> start = history.database.read(sql ->
+                sql.list(exit, row -> minuteOf(sql.time(row, 1)) + " " + row.getString(2)));
+        assertThat(start).singleElement().asString().startsWith("1 ").contains("T08:01:00");
+
+        undo("wednesday");
+        assertThat(visits()).containsExactly("site/1 1-602");
+        assertThat(events()).containsExactly("enter 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            ints = {
+                1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28,
+                29, 30
+            })
+    void shouldEqualOneWholeReplayInWhicheverOrderItsPartsAreReplayed(int seed) throws Exception {
+        Random random = new Random(seed);
+        String fixes = fixes(random, 24);
+        hasAlarm = true;
+        trip("whole", 0, fixes);
+        List<List<String>> whole = List.of(visits(), events());
+        undo("whole");
+
+        record Part(int first, int last) {}
+        List<Part> parts = new ArrayList<>();
+        for (int first = 0; first < 24; first = parts.getLast().last + 1) {
+            parts.add(new Part(first, Math.min(23, first + random.nextInt(6))));
+        }
+        random.ints(4, 0, 20).forEach(first -> parts.add(new Part(first, first + random.nextInt(5))));
+        parts.add(parts.get(1));
+        Collections.shuffle(parts, random);
+        onFix = () -> {
+            if (random.nextInt(4) == 0) {
+                assertThatNoException().isThrownBy(this::events);
+            }
+        };
+        // Like the tracker, a replay continues from the one that ends before it, unless it begins amid another.
+        TreeMap<Integer, Integer> openAt = new TreeMap<>();
+        for (int index = 0; index < parts.size(); index++) {
+            Part part = parts.get(index);
+            boolean isAmid = parts.subList(0, index).stream()
+                    .anyMatch(older -> older.first < part.first && older.last >= part.first);
+            var before = isAmid ? null : openAt.lowerEntry(part.first);
+            String own = fixes.substring(part.first, part.last + 1);
+            openAt.put(part.last, trip("part" + index, part.first, own, before == null ? -1 : before.getValue()));
+        }
+        assertThat(List.of(visits(), events())).as("%s in %s", fixes, parts).isEqualTo(whole);
+    }
+
+    /** Replays a period with events such as {@code raised 5 10}, which has held since minute 5. */
+    private void replay(String replay, int first, int last, @Nullable String found) {
+        period(replay, first, last, true);
+        for (String each : Splitter.on(", ").omitEmptyStrings().split(Strings.nullToEmpty(found))) {
+            List<String> words = Splitter.on(' ').splitToList(each);
+            int since = Integer.parseInt(words.get(1));
+            int minute = Integer.parseInt(words.get(2));
+            if (words.getFirst().equals("open")) {
+                stillAt(replay, "site/1", since, minute);
+            } else {
+                event(replay, words.getFirst(), "site/1", since, minute);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            20 | 30 | raised 20 25                | raised 10, cleared 50
+            20 | 22 |                             | raised 10, cleared 50
+            40 | 60 | raised 40 45, cleared 45 50 | raised 10, cleared 50
+            48 | 60 |                             | raised 10, cleared 50
+            7  | 11 |                             | raised 10, cleared 50
+            7  | 20 | raised 7 12                 | raised 10, cleared 50
+            0  | 49 |                             | ''
+            20 | 40 | raised 30 35                | raised 10, cleared 20, raised 35, cleared 50
+            40 | 60 | raised 40 45                | raised 10, cleared 60
+            60 | 70 | raised 60 65                | raised 10, cleared 50, raised 65, cleared 70
+            """)
+    void shouldAlternateTheEventsOfAnAlarmWithADelayAtTheEdgesOfAReplay(
+            int first, int last, @Nullable String found, String expected) throws Exception {
+        replay("a", 0, 90, "raised 5 10, cleared 10 50");
+        List<String> before = events();
+        replay("b", first, last, found);
+        assertThat(String.join(", ", events())).isEqualTo(expected);
+
+        undo("b");
+        assertThat(events()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            20 | 40 | enter 20 20, dwell 20 30, open 20 40  | enter 5, dwell 15, exit 50
+            12 | 17 | enter 12 12, open 12 17               | enter 5, dwell 15, exit 50
+            12 | 40 | enter 12 12, dwell 12 22, open 12 40  | enter 5, dwell 15, exit 50
+            0  | 40 | enter 5 5, dwell 5 35, open 5 40      | enter 5, dwell 35, exit 50
+            0  | 60 | enter 5 5, exit 5 50                  | enter 5, exit 50
+            12 | 60 |                                       | enter 5, exit 12
+            """)
+    void shouldShowOneDwellEventForAVisit(int first, int last, @Nullable String found, String expected)
+            throws Exception {
+        replay("a", 0, 90, "enter 5 5, dwell 5 15, exit 5 50");
+        List<String> before = events();
+        replay("b", first, last, found);
+        assertThat(String.join(", ", events())).isEqualTo(expected);
+
+        undo("b");
+        assertThat(events()).isEqualTo(before);
     }
 
     @ParameterizedTest
@@ -500,12 +646,12 @@ abstract class CorrectionContract {
     @Test
     void shouldJoinAVisitThroughTheNightAfterItsFirstDayIsCorrected() throws Exception {
         period("monday", 0, 30, true);
-        visit("monday", "depot", 10, 30);
+        openVisit("monday", "depot", 10, 30);
         period("tuesday", 600, 700, true);
         event("tuesday", "exit", "depot", 10, 610);
         assertThat(visits()).containsExactly("depot 10-610");
         period("corrected", 0, 30, true);
-        visit("corrected", "depot", 15, 30);
+        openVisit("corrected", "depot", 15, 30);
         assertThat(visits()).containsExactly("depot 15-610");
 
         undo("tuesday");
@@ -515,11 +661,11 @@ abstract class CorrectionContract {
     @Test
     void shouldLeaveNoPartOfAnUndoneReplayInTheVisitsThatOthersHaveContinued() throws Exception {
         period("monday", 0, 30, true);
-        visit("monday", "depot", 10, 30);
-        visit("monday", "gate", 20, 30);
+        openVisit("monday", "depot", 10, 30);
+        openVisit("monday", "gate", 20, 30);
         period("tuesday", 600, 700, true);
         event("tuesday", "exit", "gate", 20, 600);
-        event("tuesday", "exit", "depot", 10, 700);
+        stillAt("tuesday", "depot", 10, 700);
         period("wednesday", 1200, 1300, true);
         event("wednesday", "exit", "depot", 10, 1210);
         assertThat(visits()).containsExactly("depot 10-1210", "gate 20-600");
@@ -528,8 +674,20 @@ abstract class CorrectionContract {
         assertThat(visits()).containsExactly("depot 600-1210");
 
         period("corrected", 0, 30, true);
-        visit("corrected", "depot", 15, 30);
+        openVisit("corrected", "depot", 15, 30);
         assertThat(visits()).containsExactly("depot 15-1210");
+    }
+
+    @Test
+    void shouldJoinAVisitThatAnOlderReleaseHasReplayedAndNotReachOverItsDays() throws Exception {
+        event("", "enter", "depot", 610, 610);
+        event(TrackerTopics.VISITS, "", "exit", "depot", 610, 700);
+        period("wednesday", 1200, 1300, true);
+        event("wednesday", "exit", "depot", 610, 1210);
+        period("monday", 0, 30, true);
+        openVisit("monday", "gate", 10, 30);
+
+        assertThat(visits()).containsExactly("gate 10-610", "depot 610-1210");
     }
 
     @Test
@@ -552,6 +710,33 @@ abstract class CorrectionContract {
 
         assertThat(visits()).hasSize(50);
         assertThat(rowsRead).hasValueLessThan(80);
+    }
+
+    /** Replays a visit every half hour and one that lasts all the time, and then begins to replay them again. */
+    void replayLongTripAndItsStart(int visits) throws Exception {
+        for (String replay : List.of("a", "b")) {
+            int last = (replay.equals("a") ? visits : visits / 2) * 30;
+            period(replay, 0, last, true);
+            for (int minute = 0; minute < last; minute += 30) {
+                visit(replay, "site/1", minute + 5, minute + 10);
+            }
+            openVisit(replay, "city", 0, last);
+        }
+        assertThat(visits()).hasSize(visits + 1);
+    }
+
+    /** Applies the next half hour of the second replay. */
+    void continueLongTrip(Sql sql, int visits) throws SQLException {
+        int start = visits / 2 * 30;
+        var longer = new ReplayPeriod(
+                "b", at(0).toEpochMilli(), at(start + 30).toEpochMilli(), 0, 2, true, List.of(), List.of());
+        var exit = new RecordedEvent(
+                "id", "exit", "sites", VAN, "site/1", at(start + 11), at(start + 5), true, false, null, null, null);
+        ReplayedEvents.apply(
+                sql,
+                List.of(
+                        new Change.Period(VAN, longer, tick()),
+                        new Change.Event(exit, 1, now, null, null, "{}", ReplayTable.keyOf("b"))));
     }
 
     @Test

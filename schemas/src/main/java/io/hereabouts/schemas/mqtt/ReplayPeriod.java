@@ -30,6 +30,9 @@ public record ReplayPeriod(
     /** The topic name of the record, which no subscriber receives. */
     public static final String TOPIC = "$hereabouts/replays";
 
+    /** The reason of an {@code exit} for the history which says that a visit is open at the last fix of a replay. */
+    public static final String OPEN_VISIT = "open";
+
     public String toJson() {
         return JsonMappers.PLAIN.valueToTree(this).toString();
     }

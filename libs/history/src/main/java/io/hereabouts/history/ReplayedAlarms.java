@@ -1,0 +1,232 @@
+package io.hereabouts.history;
+
+import io.hereabouts.history.AddedEvents.Added;
+import io.hereabouts.history.ReplayPeriods.Evaluated;
+import io.hereabouts.history.StoredEvent.Edge;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the replayed {@code raised} and {@code cleared} events of one alarm alternate, by going through them and the
+ * ends of the periods in the order of time. A replay that begins amid an older one starts without an alarm. If it finds
+ * none, the delay or the {@code clear} condition of the rule can be the cause, so the older events count then. Not
+ * thread-safe.
+ */
+final class ReplayedAlarms {
+
+    /** The condition for the events of alarms, which is also that of their indexes. */
+    static final String IS_OF_ALARM = "event IN ('raised', 'cleared')";
+
+    private static final String RAISED = "raised";
+    private static final String CLEARED = "cleared";
+
+    /** At one time, an older alarm is cleared before a new one is raised, and that one is cleared last. */
+    private static final Comparator<StoredEvent> IN_ORDER = Comparator.comparing(StoredEvent::time)
+            .thenComparingInt(event -> event.is(RAISED) ? 1 : event.since().isBefore(event.time()) ? 0 : 2);
+
+    /** The stored events that the history shows, and those that it adds. */
+    record Outcome(Set<StoredEvent> shown, List<Added> added) {}
+
+    private record Step(Instant time, Runnable action) {}
+
+    private final List<StoredEvent> events;
+    private final Map<Long, List<StoredEvent>> byReplay;
+
+    /** The periods that have tested the alarm, the oldest replay first. */
+    private final List<Evaluated> periods = new ArrayList<>();
+
+    /** The replays that the tracker has begun with the alarm raised, because it has continued from another one. */
+    private final Set<Long> continuing = new HashSet<>();
+
+    private final Outcome outcome;
+    private @Nullable Instant raisedAt;
+
+    private ReplayedAlarms(List<StoredEvent> events, ReplayPeriods all, Outcome outcome) {
+        this.events = events;
+        this.byReplay = events.stream().collect(Collectors.groupingBy(StoredEvent::replay));
+        this.outcome = outcome;
+        List<StoredEvent> withoutId = ownOf(ReplayTable.NO_ID);
+        if (!withoutId.isEmpty()) {
+            periods.add(Evaluated.withoutId(
+                    withoutId.getFirst().time(), withoutId.getLast().time()));
+        }
+        periods.addAll(all.testing(events.getFirst().edge().rule(), byReplay.keySet()));
+        for (Evaluated period : periods) {
+            if (continuesAlarm(period)) {
+                continuing.add(period.replay());
+            }
+        }
+    }
+
+    static boolean isOfAlarm(String event) {
+        return event.equals(RAISED) || event.equals(CLEARED);
+    }
+
+    /** Decides about all replayed alarm events of an entity. */
+    static Outcome of(List<StoredEvent> events, ReplayPeriods periods) {
+        var outcome = new Outcome(new HashSet<>(), new ArrayList<>());
+        events.stream()
+                .sorted(IN_ORDER)
+                .collect(Collectors.groupingBy(event ->
+                        List.of(event.edge().rule(), String.valueOf(event.edge().geofence()))))
+                .values()
+                .forEach(ofAlarm -> new ReplayedAlarms(ofAlarm, periods, outcome).run());
+        return outcome;
+    }
+
+    private void run() {
+        List<Step> steps = new ArrayList<>();
+        periods.forEach(period -> steps.add(new Step(period.first(), () -> begin(period))));
+        events.forEach(event -> steps.add(new Step(event.time(), () -> pass(event))));
+        periods.forEach(period -> steps.add(new Step(period.last(), () -> end(period))));
+        steps.sort(Comparator.comparing(Step::time));
+        steps.forEach(step -> step.action.run());
+    }
+
+    private void begin(Evaluated period) {
+        Instant time = period.first();
+        List<StoredEvent> own = ownOf(period.replay());
+        if (!replacing(period.replay(), time).isEmpty() || isPendingOrRaised(own, time)) {
+            return;
+        }
+        if (continuing.contains(period.replay())) {
+            if (raisedAt == null && (own.isEmpty() || own.getFirst().time().isAfter(time))) {
+                add(RAISED, period, time);
+            }
+        } else if (raisedAt != null && !(isAmidOlder(period) && (own.isEmpty() || keepsCleared(period)))) {
+            add(CLEARED, period, time);
+        }
+    }
+
+    private boolean keepsCleared(Evaluated period) {
+        return events.stream()
+                .anyMatch(event -> event.is(CLEARED)
+                        && replacing(event.replay(), event.time()).contains(period)
+                        && isLeft(event));
+    }
+
+    private void pass(StoredEvent event) {
+        if (!isLeft(event)) {
+            return;
+        }
+        if (event.is(RAISED) == (raisedAt == null) || hasLostItsRaised(event)) {
+            outcome.shown.add(event);
+            raisedAt = event.is(RAISED) ? event.time() : null;
+        }
+    }
+
+    /** Returns whether this is a {@code cleared} event whose {@code raised} event has been erased or has expired. */
+    private boolean hasLostItsRaised(StoredEvent event) {
+        if (event.is(RAISED) || continuing.contains(event.replay())) {
+            return false;
+        }
+        List<StoredEvent> own = ownOf(event.replay());
+        int index = Collections.binarySearch(own, event, IN_ORDER);
+        return (index == 0 || own.get(index - 1).is(CLEARED))
+                && replacing(event.replay(), event.time()).isEmpty();
+    }
+
+    /** An alarm that a replay has left raised ends with it if an older replay goes on without the alarm. */
+    private void end(Evaluated period) {
+        Instant time = period.last();
+        if (raisedAt == null || !replacing(period.replay(), time).isEmpty()) {
+            return;
+        }
+        for (Evaluated older : olderThan(period).reversed()) {
+            if (older.contains(time) && older.last().isAfter(time)) {
+                List<StoredEvent> own = ownOf(older.replay());
+                boolean isUnknown = isAmidOlder(older)
+                        && (own.isEmpty() || own.getFirst().since().isAfter(time));
+                if (!isUnknown && !isRaisedAt(older, time) && !isPendingOrRaised(own, time)) {
+                    add(CLEARED, period, time);
+                }
+                return;
+            }
+        }
+    }
+
+    private void add(String event, Evaluated period, Instant time) {
+        StoredEvent last = events.getLast();
+        var edge = new Edge(event, last.edge().rule(), last.edge().geofence(), time);
+        outcome.added.add(new Added(edge, period.replay(), raisedAt == null ? time : raisedAt, last.arrived()));
+        raisedAt = event.equals(RAISED) ? time : null;
+    }
+
+    /** Returns whether no later replay replaces an event, or none of those that do could have found it. */
+    private boolean isLeft(StoredEvent event) {
+        return replacing(event.replay(), event.time()).stream().allMatch(period -> hasMissed(period, event));
+    }
+
+    private boolean hasMissed(Evaluated period, StoredEvent event) {
+        if (!event.since().isBefore(period.first()) || !isAmidOlder(period)) {
+            return false;
+        }
+        List<StoredEvent> own = ownOf(period.replay());
+        if (event.is(CLEARED)) {
+            return own.isEmpty() || own.getFirst().since().isAfter(event.time());
+        }
+        Duration delay = Duration.between(event.since(), event.time());
+        return period.first().plus(delay).isAfter(period.last()) || isPendingOrRaised(own, period.first());
+    }
+
+    private boolean continuesAlarm(Evaluated period) {
+        List<StoredEvent> own = ownOf(period.replay());
+        if (!own.isEmpty()) {
+            return own.getFirst().is(CLEARED)
+                    && own.getFirst().since().isBefore(period.first())
+                    && period.replay() != ReplayTable.NO_ID;
+        }
+        return !isAmidOlder(period)
+                && olderThan(period).reversed().stream()
+                        .filter(older -> older.last().isBefore(period.first()))
+                        .max(Comparator.comparing(Evaluated::last))
+                        .filter(before -> isRaisedAt(before, before.last()))
+                        .isPresent();
+    }
+
+    private boolean isRaisedAt(Evaluated period, Instant time) {
+        return ownOf(period.replay()).reversed().stream()
+                .filter(event -> !event.time().isAfter(time))
+                .findFirst()
+                .map(event -> event.is(RAISED))
+                .orElse(continuing.contains(period.replay()));
+    }
+
+    /** Returns whether a time lies between the start of a condition and its {@code raised} event, both inclusive. */
+    private static boolean isPendingOrRaised(List<StoredEvent> events, Instant time) {
+        return events.stream()
+                .anyMatch(event -> event.is(RAISED)
+                        && !event.since().isAfter(time)
+                        && !event.time().isBefore(time));
+    }
+
+    private boolean isAmidOlder(Evaluated period) {
+        return olderThan(period).stream()
+                .anyMatch(older -> older.first().isBefore(period.first()) && older.contains(period.first()));
+    }
+
+    private List<Evaluated> olderThan(Evaluated period) {
+        return periods.subList(0, periods.indexOf(period));
+    }
+
+    /** Returns the periods of the later replays that contain a time. */
+    private List<Evaluated> replacing(long replay, Instant time) {
+        return periods.reversed().stream()
+                .takeWhile(period -> period.replay() != replay && period.replay() != ReplayTable.NO_ID)
+                .filter(period -> period.contains(time))
+                .toList();
+    }
+
+    private List<StoredEvent> ownOf(long replay) {
+        return byReplay.getOrDefault(replay, List.of());
+    }
+}
