@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.geofence;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
@@ -12,8 +13,8 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
-import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -27,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import io.hereabouts.tracker.message.EventKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,8 +147,7 @@ public record GeofenceVisits(String entity, String owner, boolean isReplayed, lo
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
-        return new Step(
-                new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after), events);
+        return new Step(new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after), events);
     }
 
     /**
@@ -279,10 +281,14 @@ public record GeofenceVisits(String entity, String owner, boolean isReplayed, lo
     }
 
     /** Returns the records that end the visits of a track only in the history, at the time of the latest fix. */
-    List<TrackerEvent> exitsInHistory(CollectionTrack track, StateFix latest) {
-        return track.getVisits().stream()
+    List<TrackerEvent> exitsInHistory(CollectionTrack track, StateFix latest, boolean isOpen) {
+        List<TrackerEvent> exits = track.getVisits().stream()
                 .map(visit -> eventAt(Event.EXIT, /* isDetected= */ false, track, visit, latest.getTime()))
                 .toList();
+        if (isOpen) {
+            exits.forEach(exit -> exit.payload().put(TrackerEvent.REASON, ReplayPeriod.OPEN_VISIT));
+        }
+        return exits;
     }
 
     private long timeOfChange(StateFix latest) {
@@ -343,8 +349,7 @@ public record GeofenceVisits(String entity, String owner, boolean isReplayed, lo
         return eventAt(event, detects(collection, event), collection.rule().name(), visit, time, fix);
     }
 
-    private TrackerEvent eventAt(
-            Event event, boolean isDetected, CollectionTrack track, CollectionVisit visit, long time) {
+    private TrackerEvent eventAt(Event event, boolean isDetected, CollectionTrack track, CollectionVisit visit, long time) {
         return eventAt(event, isDetected, track.getCollection(), visit, time, track.getFix());
     }
 

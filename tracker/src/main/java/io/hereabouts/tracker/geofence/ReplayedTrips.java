@@ -2,16 +2,15 @@ package io.hereabouts.tracker.geofence;
 
 import static io.hereabouts.tracker.message.TrackerEvent.concat;
 import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
-
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
-import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.ReplayedSpans;
-import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.List;
+import io.hereabouts.tracker.message.TrackerEvent;
+import io.hereabouts.schemas.avro.CollectionTrack;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +55,10 @@ public final class ReplayedTrips {
         if (before != null && (fix.getTime() < before.getFix().getTime() || isLastFix(before, fix, topic))) {
             return new Trip.Move(/* isLatest= */ false, List.of());
         }
+        // The history needs each replay's own part of a visit, because it can undo or replace any of them.
+        List<TrackerEvent> exits = before == null || before.getReplay().equals(replay) ? List.of() : exitsInHistory(before);
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        List<TrackerEvent> events =
-                concat(trip.exitRemoved(), trip.apply(reported, topic).events());
+        List<TrackerEvent> events = concat(trip.exitRemoved(), trip.apply(reported, topic).events());
         if (before != null) {
             // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
             trips.set(index, recorded(before));
@@ -69,7 +69,7 @@ public final class ReplayedTrips {
                 new ReplayedTrip(fix.getTime(), fix, topic, trip.tracks(), /* recorded= */ false, replay),
                 visits.stateBudget());
         changed = true;
-        return new Trip.Move(/* isLatest= */ true, events);
+        return new Trip.Move(/* isLatest= */ true, concat(exits, events));
     }
 
     private static boolean isLastFix(ReplayedTrip trip, StateFix fix, String topic) {
@@ -104,13 +104,19 @@ public final class ReplayedTrips {
      * A later fix or exit extends such a visit.
      */
     public List<TrackerEvent> recordOpenVisits() {
-        List<TrackerEvent> exits = ofEach(
-                trips,
-                trip -> trip.getRecorded()
-                        ? List.of()
-                        : ofEach(trip.getTracks(), track -> visits.exitsInHistory(track, trip.getFix())));
+        List<TrackerEvent> exits = ofEach(trips, this::exitsInHistory);
         trips.replaceAll(ReplayedTrips::recorded);
         return exits;
+    }
+
+    private List<TrackerEvent> exitsInHistory(ReplayedTrip trip) {
+        if (trip.getRecorded()) {
+            return List.of();
+        }
+        // The history extends an open visit to the next replay, which is right only for the last trip of a replay.
+        boolean isOpen = trips.stream()
+                .noneMatch(other -> other.getReplay().equals(trip.getReplay()) && other.getSince() > trip.getSince());
+        return ofEach(trip.getTracks(), track -> visits.exitsInHistory(track, trip.getFix(), isOpen));
     }
 
     private static ReplayedTrip recorded(ReplayedTrip trip) {
@@ -118,8 +124,7 @@ public final class ReplayedTrips {
     }
 
     private static ReplayedTrip with(ReplayedTrip trip, List<CollectionTrack> tracks, boolean isRecorded) {
-        return new ReplayedTrip(
-                trip.getSince(), trip.getFix(), trip.getFixTopic(), tracks, isRecorded, trip.getReplay());
+        return new ReplayedTrip(trip.getSince(), trip.getFix(), trip.getFixTopic(), tracks, isRecorded, trip.getReplay());
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */

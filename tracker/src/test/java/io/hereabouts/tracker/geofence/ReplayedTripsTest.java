@@ -104,6 +104,7 @@ class ReplayedTripsTest {
         Publication last = records.getLast();
         assertThat(last.getTopic()).isEqualTo(TrackerTopics.VISITS + "sites/exit/site/depot");
         assertThat(payload(last).path("time").asText()).isEqualTo("2024-05-01T08:03:00Z");
+        assertThat(payload(last).path("reason").asText()).isEqualTo("open");
         assertThat(van().getGeofences()).hasSize(1);
     }
 
