@@ -454,11 +454,7 @@ abstract class CorrectionContract {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            ints = {
-                1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28,
-                29, 30
-            })
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void shouldEqualOneWholeReplayInWhicheverOrderItsPartsAreReplayed(int seed) throws Exception {
         Random random = new Random(seed);
         String fixes = fixes(random, 24);

@@ -1,6 +1,5 @@
 package io.hereabouts.tracker.geofence;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.cost.WorkBudget;
 import io.hereabouts.model.event.EventRule;
@@ -15,6 +14,7 @@ import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.tracker.geofence.GeofenceCollection.Member;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
@@ -28,9 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import io.hereabouts.tracker.message.EventKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,7 +145,8 @@ public record GeofenceVisits(String entity, String owner, boolean isReplayed, lo
         // running instead of being restarted.
         long running = track != null && last.advance(fix).equals(last) ? track.getTimerStart() : NO_TIMER;
         long timerStart = running == NO_TIMER && !isReplayed ? appendedAt : running;
-        return new Step(new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after), events);
+        return new Step(
+                new CollectionTrack(name, next, topic, timerStart, detects(collection, Event.EXIT), after), events);
     }
 
     /**
@@ -349,7 +348,8 @@ public record GeofenceVisits(String entity, String owner, boolean isReplayed, lo
         return eventAt(event, detects(collection, event), collection.rule().name(), visit, time, fix);
     }
 
-    private TrackerEvent eventAt(Event event, boolean isDetected, CollectionTrack track, CollectionVisit visit, long time) {
+    private TrackerEvent eventAt(
+            Event event, boolean isDetected, CollectionTrack track, CollectionVisit visit, long time) {
         return eventAt(event, isDetected, track.getCollection(), visit, time, track.getFix());
     }
 

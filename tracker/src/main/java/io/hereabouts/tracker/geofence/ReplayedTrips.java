@@ -2,15 +2,16 @@ package io.hereabouts.tracker.geofence;
 
 import static io.hereabouts.tracker.message.TrackerEvent.concat;
 import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
+
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
+import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.tracker.message.ReplayedSpans;
+import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.List;
-import io.hereabouts.tracker.message.TrackerEvent;
-import io.hereabouts.schemas.avro.CollectionTrack;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +57,11 @@ public final class ReplayedTrips {
             return new Trip.Move(/* isLatest= */ false, List.of());
         }
         // The history needs each replay's own part of a visit, because it can undo or replace any of them.
-        List<TrackerEvent> exits = before == null || before.getReplay().equals(replay) ? List.of() : exitsInHistory(before);
+        List<TrackerEvent> exits =
+                before == null || before.getReplay().equals(replay) ? List.of() : exitsInHistory(before);
         Trip trip = before == null ? new Trip(rules, visits, null, null, List.of()) : open(before);
-        List<TrackerEvent> events = concat(trip.exitRemoved(), trip.apply(reported, topic).events());
+        List<TrackerEvent> events =
+                concat(trip.exitRemoved(), trip.apply(reported, topic).events());
         if (before != null) {
             // The open visits continue in the new trip, so the earlier trip must no longer end them in the history.
             trips.set(index, recorded(before));
@@ -124,7 +127,8 @@ public final class ReplayedTrips {
     }
 
     private static ReplayedTrip with(ReplayedTrip trip, List<CollectionTrack> tracks, boolean isRecorded) {
-        return new ReplayedTrip(trip.getSince(), trip.getFix(), trip.getFixTopic(), tracks, isRecorded, trip.getReplay());
+        return new ReplayedTrip(
+                trip.getSince(), trip.getFix(), trip.getFixTopic(), tracks, isRecorded, trip.getReplay());
     }
 
     /** Returns the trip with the latest event times; null if no fix of the entity was replayed. */
