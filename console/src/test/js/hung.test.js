@@ -4,7 +4,8 @@ import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { forgetButton } from '#page/card/forget.js';
 import { standingMessages } from '#page/card/standing.js';
-import { session, settled } from '#page/common/api.js';
+import { NoAnswer, session, settled } from '#page/common/api.js';
+import { outdated } from '#page/common/outdated.js';
 import { logIn } from '#page/login.js';
 import { WebhookTests } from '#page/rules/webhooktests.js';
 import { Upload } from '#page/world/upload.js';
@@ -116,6 +117,22 @@ describe('a request that hangs', () => {
         progress.busy = false;
         await pass(70);
         assert.match(`${preview.error}`, /does not answer/);
+    });
+});
+
+describe('a part that could not be loaded', () => {
+    it('should try again when its view is shown again', async (test) => {
+        const pass = serve(test, () => undefined);
+        const retry = test.mock.fn();
+        document.body.innerHTML = '<section hidden></section>';
+        const view = document.querySelector('section');
+        view.append(outdated('Cannot search.', new NoAnswer(), retry));
+
+        await pass(10);
+        assert.equal(retry.mock.callCount(), 0);
+        view.hidden = false;
+        await pass(10);
+        assert.equal(retry.mock.callCount(), 1);
     });
 });
 

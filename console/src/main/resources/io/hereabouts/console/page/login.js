@@ -6,6 +6,7 @@ import { $, button, fill, findAll, h, valuesOf } from './common/dom.js';
 import { loginEnded } from './common/signals.js';
 import { restart } from './common/state.js';
 import { abandonUnsaved, hasUnsaved } from './common/unsaved.js';
+import { messageOf } from './common/values.js';
 
 /** @import { Session } from '#api' */
 
@@ -28,8 +29,8 @@ async function send(credentials, signal) {
             return await post('session', credentials, signal);
         } catch (error) {
             if (statusOf(error) !== 503 || attempt === MAX_ATTEMPTS) throw error;
+            fill($('login-error'), `Trying again. ${messageOf(error)}`);
         }
-        fill($('login-error'), 'The console is busy. Trying again…');
         // The pauses vary, so that the users who were refused together do not return together.
         await new Promise((resolve) => setTimeout(resolve, 1000 + 2000 * Math.random()));
     }

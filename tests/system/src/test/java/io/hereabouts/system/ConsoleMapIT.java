@@ -229,6 +229,8 @@ class ConsoleMapIT {
             logIn("viewer");
             open("entity=zone/1&range=" + day + "/" + day.plusDays(2));
             browser.sees("#inspector .visits", "cart/1");
+            browser.sees("#inspector .history[aria-busy=false]");
+            assertThat(browser.text("#inspector .history")).doesNotContain("ot recorded", "No positions");
         } finally {
             logIn("admin");
         }

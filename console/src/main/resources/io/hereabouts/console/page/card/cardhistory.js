@@ -154,10 +154,11 @@ async function load(range, signal) {
     };
     let visited = await loadVisits(isVehicle ? 'entity' : 'geofence', id, range, actions, signal);
     // Without read-world, only its visits tell a place from a vehicle that has no fix in this period.
-    if (isVehicle && !session.permissions.readWorld && fixes.length + visited.visits.length === 0)
-        visited = await loadVisits('geofence', id, range, actions, signal);
+    const mayBePlace = isVehicle && !session.permissions.readWorld && fixes.length + visited.visits.length === 0;
+    if (mayBePlace) visited = await loadVisits('geofence', id, range, actions, signal);
     signal.throwIfAborted();
     patch(visits, (isVehicle || visited.visits.length > 0) && visited.content);
+    if (mayBePlace && visited.visits.length > 0) return null;
 
     const hasData = fixes.length > 0 || Boolean(charted?.series.length);
     const onlyPositions = known?.payloads?.every(({ time }) => time === known.fixTime) ?? fixes.length > 0;

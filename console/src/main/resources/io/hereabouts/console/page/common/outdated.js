@@ -11,11 +11,23 @@ import { messageOf } from './values.js';
  * @param {string} sentence such as `This card is not up to date.`
  * @param {unknown} error
  * @param {() => unknown} [retry] for a part without a poll; is called after a pause if the console has not answered,
- *     and the sentence is still in view
+ *     as soon as the sentence is in view
  */
 export function outdated(sentence, error, retry) {
     if (!(error instanceof NoAnswer)) return h('span', `${sentence} ${messageOf(error)}`);
     const element = h('span.unanswered', sentence);
-    if (retry) setTimeout(() => element.isConnected && !element.closest('[hidden]') && retry(), RETRY_MILLIS);
+    if (retry) retryInView(element, retry);
     return element;
+}
+
+/**
+ * @param {Element} element
+ * @param {() => unknown} retry
+ */
+function retryInView(element, retry) {
+    setTimeout(() => {
+        if (!element.isConnected) return;
+        if (element.closest('[hidden]')) retryInView(element, retry);
+        else retry();
+    }, RETRY_MILLIS);
 }

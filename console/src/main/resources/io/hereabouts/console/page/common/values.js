@@ -75,14 +75,18 @@ export function numberIn(value, range) {
 export const number = (value) => numberIn(value, null);
 
 /**
- * Returns a JSON value as text. A fraction keeps 15 significant digits, as in a spreadsheet, because any further digit
- * is a rounding error, as in `30.270000000000003`.
+ * Returns a JSON value as text. A fraction loses a rounding error, such as the last digit of `30.270000000000003`, but
+ * keeps all other digits.
  *
  * @param {unknown} value
  */
 export function textOf(value) {
     /** @param {unknown} part */
-    const rounded = (part) => (typeof part === 'number' && !Number.isInteger(part) ? +part.toPrecision(15) : part);
+    function rounded(part) {
+        if (typeof part !== 'number' || Number.isInteger(part)) return part;
+        const short = +part.toPrecision(15);
+        return short === +part.toPrecision(12) ? short : part;
+    }
     return typeof value === 'object' ? JSON.stringify(value, (_, part) => rounded(part)) : String(rounded(value));
 }
 

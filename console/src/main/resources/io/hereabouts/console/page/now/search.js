@@ -7,6 +7,7 @@ import { inspect, searchResult } from '../card/inspector.js';
 import { entityHint } from '../common/picker.js';
 import { outdated } from '../common/outdated.js';
 import { atParameter, shownTime } from '../common/time.js';
+import { messageOf } from '../common/values.js';
 
 const MAX_PLACES = 4;
 
@@ -53,5 +54,6 @@ export const openBestMatch = latest(
         const best = exact ?? (isExact ? place : (list.at(0) ?? place))?.id;
         if (best && query.q === searchQuery().q) inspect({ id: best, zoom: true });
     },
-    failed,
+    // A retry would open a card long after the user has pressed Enter.
+    (error) => fill($('now-places'), h('p.error', `Nothing was opened. ${messageOf(error)}`)),
 );
