@@ -39,7 +39,8 @@ public final class HistoryCorrections {
      */
     public List<ListedReplay> replays(EntityScope readable, @Nullable String id, int limit) throws HistoryException {
         Select replays = new Select(
-                        "replay_id, min(began), min(first_time), max(last_time), count(*), sum(messages)",
+                        "replay_id, min(began), min(first_time), max(last_time), count(nullif(messages, 0)),"
+                                + " sum(messages)",
                         "replay_periods")
                 .about(readable)
                 .whereGiven("replay = ?", id == null ? null : ReplayTable.keyOf(id))

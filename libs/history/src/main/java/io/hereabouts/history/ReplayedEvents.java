@@ -11,9 +11,11 @@ import io.hereabouts.history.Change.Period;
 import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.TaskHeader;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +63,7 @@ final class ReplayedEvents {
                 }
             }
         }
-        ReplayPeriods.store(sql, periods.values()).forEach((id, times) -> changed.merge(id, times, Range::span));
+        store(sql, periods.values(), changed);
         if (!events.isEmpty()) {
             EventTables.insert(sql, events);
         }
@@ -69,6 +71,30 @@ final class ReplayedEvents {
             for (var each : withOverlaps(sql, some, replays)) {
                 reconcile(sql, each.getKey(), replays.get(each.getKey()), each.getValue());
             }
+        }
+    }
+
+    /**
+     * Stores periods, and adds their new times to the changed ones. The period of a place that only has results begins
+     * with its replay, like its {@link ResultSpans}.
+     */
+    private static void store(Sql sql, Collection<Period> periods, Map<String, Range<Instant>> changed)
+            throws SQLException {
+        List<Period> ofMembers =
+                periods.stream().filter(each -> each.details().messages() > 0).toList();
+        ReplayPeriods.store(sql, ofMembers).forEach((id, times) -> changed.merge(id, times, Range::span));
+        ReplayStarts starts = new ReplayStarts(sql);
+        List<Period> ofPlaces = new ArrayList<>();
+        for (Period period : periods) {
+            ReplayPeriod details = period.details();
+            if (details.messages() == 0) {
+                Instant since =
+                        starts.atMost(ReplayTable.keyOf(details.replay()), Instant.ofEpochMilli(details.since()));
+                ofPlaces.add(new Period(period.entity(), details.withSince(since.toEpochMilli()), period.arrived()));
+            }
+        }
+        if (!ofPlaces.isEmpty()) {
+            ReplayPeriods.store(sql, ofPlaces).forEach((id, times) -> changed.merge(id, times, Range::span));
         }
     }
 

@@ -1,19 +1,23 @@
 package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.MessageSegment.Kind;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.json.PayloadSummary;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Decides which replayed messages the history shows. Of the messages with the same entity, topic name, time and field
  * names, it shows those of the replay that has arrived last. The others are kept in segments of the kind
  * {@link Kind#REPLACED}, and come back if that replay is undone. The result does not depend on the order in which the
- * messages are written, so Kafka can be read again. Stateless.
+ * messages are written, so Kafka can be read again. The results of aggregates compete by their
+ * {@link ResultSpans} instead. Stateless.
  */
 final class ReplayedMessages {
 
@@ -58,13 +64,99 @@ final class ReplayedMessages {
 
     /** Hides the replayed messages that these replace. Returns those of them that no later replay has replaced. */
     static List<Message> replace(Sql sql, List<Message> messages) throws SQLException {
+        Map<Boolean, List<Message>> parts = byIsResult(messages);
+        List<Message> shown = new ArrayList<>(replaceInSlots(sql, requireNonNull(parts.get(false))));
+        shown.addAll(replaceResults(sql, requireNonNull(parts.get(true))));
+        return shown;
+    }
+
+    private static Map<Boolean, List<Message>> byIsResult(List<Message> messages) {
+        return messages.stream().collect(Collectors.partitioningBy(each -> TrackerTopics.isAggregate(each.topic())));
+    }
+
+    /** The topic name of a result contains its place. */
+    private static Collection<List<Message>> byPlaceAndAggregate(List<Message> results) {
+        return results.stream().collect(Collectors.groupingBy(Message::topic)).values();
+    }
+
+    private static boolean isAlone(Sql sql, List<Message> messages, TimeRange range) throws SQLException {
+        long replay = messages.getFirst().replay();
+        return messages.stream().allMatch(each -> each.replay() == replay) && !ReplayTable.hasOther(sql, replay, range);
+    }
+
+    private static List<Message> replaceResults(Sql sql, List<Message> results) throws SQLException {
+        if (results.isEmpty()) {
+            return results;
+        }
+        ReplayStarts starts = new ReplayStarts(sql);
+        Instant from = TimeRange.ALL.to();
+        for (Message result : results) {
+            from = Comparators.min(from, starts.atMost(result.replay(), result.time()));
+        }
+        List<MessageSegment> segments = MessageSegment.all(sql).stream()
+                .filter(segment -> segment.replayed() && segment.hasResults())
+                .toList();
+        if (segments.stream().allMatch(MessageSegment::hasReplayIds)
+                && isAlone(sql, results, new TimeRange(from, TimeRange.ALL.to()))) {
+            return results;
+        }
+        List<Message> shown = new ArrayList<>();
+        List<Message> hidden = new ArrayList<>();
+        for (List<Message> added : byPlaceAndAggregate(results)) {
+            ResultSpans spans = ResultSpans.with(sql, added, segments, from, starts);
+            added.forEach(each -> (spans.isReplaced(each) ? hidden : shown).add(each));
+            List<Stored> replaced = new ArrayList<>();
+            for (MessageSegment segment : segments) {
+                if (segment.kind() != Kind.REPLACED) {
+                    Select rivals = resultsUpTo(segment, added).where("time >= ?", from);
+                    long replay = added.getFirst().replay();
+                    if (segment.hasReplayIds() && added.stream().allMatch(each -> each.replay() == replay)) {
+                        rivals = rivals.where("replay <> ?", replay);
+                    }
+                    replaced.addAll(sql.list(rivals, row -> read(sql, segment, row)));
+                }
+            }
+            replaced.removeIf(each -> !spans.isReplaced(each.message));
+            delete(sql, replaced);
+            replaced.forEach(each -> hidden.add(each.message));
+        }
+        hide(sql, hidden);
+        return shown;
+    }
+
+    /** Selects the results of one place and aggregate up to the last of some of them. */
+    private static Select resultsUpTo(MessageSegment segment, List<Message> results) {
+        Message any = results.getFirst();
+        return new Select(columnsOf(segment), segment.table())
+                .where(
+                        "entity = ? AND time < ? AND topic = ?",
+                        any.entity(),
+                        rangeOf(results).to(),
+                        any.topic());
+    }
+
+    /** Returns the hidden messages that these messages can have replaced. */
+    private static List<Stored> replacedBy(Sql sql, List<Message> messages) throws SQLException {
+        Map<Boolean, List<Message>> parts = byIsResult(messages);
+        List<Stored> found = inSlotsOf(
+                sql, MessageSegment.ofReplacedDuring(sql, rangeOf(messages)), requireNonNull(parts.get(false)));
+        List<MessageSegment> segments = MessageSegment.ofReplacedDuring(sql, TimeRange.ALL);
+        for (List<Message> results : byPlaceAndAggregate(requireNonNull(parts.get(true)))) {
+            for (MessageSegment segment : segments) {
+                if (segment.hasResults()) {
+                    found.addAll(sql.list(resultsUpTo(segment, results), row -> read(sql, segment, row)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<Message> replaceInSlots(Sql sql, List<Message> messages) throws SQLException {
         if (messages.isEmpty()) {
             return messages;
         }
         TimeRange range = rangeOf(messages);
-        long replay = messages.getFirst().replay();
-        boolean isAlone = messages.stream().allMatch(each -> each.replay() == replay)
-                && !ReplayTable.hasOther(sql, replay, range);
+        boolean isAlone = isAlone(sql, messages, range);
         List<MessageSegment> segments = MessageSegment.during(sql, range).stream()
                 .filter(segment -> segment.replayed() && !(isAlone && segment.hasReplayIds()))
                 .toList();
@@ -164,8 +256,7 @@ final class ReplayedMessages {
             return false;
         }
         // A hidden message can have replaced others too. Inserting them again decides which of them are shown.
-        List<Message> deleted = Lists.transform(rows, Stored::message);
-        List<Stored> replaced = inSlotsOf(sql, MessageSegment.ofReplacedDuring(sql, rangeOf(deleted)), deleted);
+        List<Stored> replaced = replacedBy(sql, Lists.transform(rows, Stored::message));
         if (segment.kind() != Kind.REPLACED) {
             delete(sql, rows);
         }

@@ -15,6 +15,8 @@ import com.google.common.base.Strings;
 import io.hereabouts.history.HistoryContract.Partition;
 import io.hereabouts.history.HistoryCorrections.ListedReplay;
 import io.hereabouts.model.entity.EntityScope;
+import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.rules.history.HistoryRule;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -214,6 +216,49 @@ abstract class CorrectionContract {
                 .replays(EntityScope.ALL, null, 9).stream()
                         .map(ListedReplay::id)
                         .toList();
+    }
+
+    private void result(String replay, String aggregate, int minute, String payload) {
+        String topic = TrackerTopics.AGGREGATES + aggregate + "/" + VAN;
+        messages.add(tick(), VAN, of(replay, Publications.fix(topic, at(minute), 1, payload)));
+    }
+
+    private List<String> results() throws Exception {
+        events.recordWith(ALL_EVENTS);
+        messages.recordWith(new HistoryRule("results", TopicFilter.parse(TrackerTopics.AGGREGATES + "#"), 3));
+        return storedRows();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, a", "true, a", "false, ''"})
+    void shouldReplaceTheResultsOfAnAggregateFromTheStartOfAReplay(boolean lags, String first) throws Exception {
+        period("unrelated", 20, 30, /* hasFixes= */ false);
+        for (int minute : List.of(0, 2, 4, 5, 8)) {
+            result(first, "flow", minute, "381");
+        }
+        result(first, "speed", 3, "50");
+        List<String> wrong = List.of("0 381", "2 381", "3 50", "4 381", "5 381", "8 381");
+        if (!lags) {
+            assertThat(results()).isEqualTo(wrong);
+        }
+
+        period("b", 1, 6, /* hasFixes= */ false);
+        result("b", "flow", 3, "281");
+        if (!lags) {
+            assertThat(results()).containsExactly("0 381", "3 281", "3 50", "4 381", "5 381", "8 381");
+        }
+        result("b", "flow", 5, "381");
+        result("b", "flow", 6, "282");
+        assertThat(results()).containsExactly("0 381", "3 281", "3 50", "5 381", "6 282", "8 381");
+
+        result("c", "flow", 6, "1");
+        result("c", "flow", 9, "2");
+        assertThat(results()).containsExactly("0 381", "3 281", "3 50", "5 381", "6 1", "9 2");
+
+        undo("b");
+        assertThat(results()).containsExactly("0 381", "2 381", "3 50", "4 381", "5 381", "6 1", "9 2");
+        undo("c");
+        assertThat(results()).isEqualTo(wrong);
     }
 
     @ParameterizedTest
@@ -733,6 +778,28 @@ abstract class CorrectionContract {
                 List.of(
                         new Change.Period(VAN, longer, tick()),
                         new Change.Event(exit, 1, now, null, null, "{}", ReplayTable.keyOf("b"))));
+    }
+
+    @Test
+    void shouldReplaceTheAlarmsOfAPlaceFromTheStartOfAReplayOfItsMembers() throws Exception {
+        period("a", 0, 60, false);
+        event("a", "raised", "site/1", 15, 15);
+        event("a", "cleared", "site/1", 15, 20);
+        assertThat(events()).containsExactly("raised 15", "cleared 20");
+
+        long last = at(60).toEpochMilli();
+        var ofPlace = new ReplayPeriod("b", last, last, tick().toEpochMilli(), 0, false, List.of(), List.of());
+        var ofMember =
+                new ReplayPeriod("b", at(0).toEpochMilli(), last, now.toEpochMilli(), 2, false, List.of(), List.of());
+        events.add(now, "sensor/1", Publications.unlocated(ReplayPeriod.TOPIC, now, ofMember.toJson()));
+        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, ofPlace.toJson()));
+        assertThat(events()).isEmpty();
+        assertThat(new HistoryCorrections(history.database).replays(EntityScope.ALL, "b", 1))
+                .extracting(ListedReplay::entities)
+                .containsExactly(1L);
+
+        undo("b");
+        assertThat(events()).containsExactly("raised 15", "cleared 20");
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.List;
  * @param replay the {@link ReplayId}
  * @param until the last event time, inclusive
  * @param began when Kafka stored the replay's first message about the entity, which orders the replays
- * @param messages the number of the replay's messages about the entity
+ * @param messages the number of the replay's messages about the entity, without the results of aggregates
  * @param hasFixes false if the replay has no positions, and so replaces no visit and no event of a collection
  * @param untested the alarms that have tested none of the messages, and whose earlier events therefore stay
  * @param undetected the kinds of events that collections leave out, such as {@code sites/exit}
@@ -32,6 +32,10 @@ public record ReplayPeriod(
 
     /** The reason of an {@code exit} for the history which says that a visit is open at the last fix of a replay. */
     public static final String OPEN_VISIT = "open";
+
+    public ReplayPeriod withSince(long time) {
+        return new ReplayPeriod(replay, time, until, began, messages, hasFixes, untested, undetected);
+    }
 
     public String toJson() {
         return JsonMappers.PLAIN.valueToTree(this).toString();

@@ -90,7 +90,7 @@ public final class SchemaIds {
     public static final int EDGE_LEASE = BASE + 35;
     public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 56;
-    public static final int CONTRIBUTION = BASE + 55;
+    public static final int CONTRIBUTION = BASE + 67;
     public static final int SCHEMA_TEXT = BASE + 61;
 
     private static final Map<Integer, Schema> CURRENT = Map.ofEntries(
@@ -147,6 +147,7 @@ public final class SchemaIds {
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),
             Map.entry(BASE + 57, "tracked_entity-4.2.avsc"),
+            Map.entry(BASE + 55, "contribution-4.2.avsc"),
             Map.entry(BASE + 9, "entity-4.0.avsc"),
             Map.entry(BASE + 37, "entity_state-4.0.avsc"),
             Map.entry(BASE + 29, "entity_state-2.0.avsc"),

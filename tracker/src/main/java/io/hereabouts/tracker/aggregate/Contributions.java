@@ -3,6 +3,7 @@ package io.hereabouts.tracker.aggregate;
 import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.SentContribution;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -11,6 +12,7 @@ import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.StateBudget.Part;
 import io.hereabouts.tracker.time.Uptime;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,9 @@ public final class Contributions {
 
         /** Returns the time from which the age of the entity counts, given the values that an aggregate reads. */
         Measured age(Values read);
+
+        /** Returns the {@link ReplayId} of a replayed value. */
+        String replayOf(Measured value);
 
         /** Returns the ids of a collection's geofences that contain the entity's position. */
         List<String> geofences(String collection);
@@ -171,8 +176,16 @@ public final class Contributions {
             Map<String, String> properties = rule.readsProperties() ? member.properties() : Map.of();
             values = aggregate.values().of(new ValuesInput(fresh, entity, properties));
         }
-        long time = values.isPresent() ? read.newestTime().orElseThrow() : 0;
-        return new Contribution(rule.digest(), values.isPresent(), maxAge.isReplayed, time, values.orElse(List.of()));
+        Optional<Measured> lastReplayed =
+                maxAge.isReplayed ? read.times().max(Comparator.comparingLong(Measured::arrival)) : Optional.empty();
+        return new Contribution(
+                rule.digest(),
+                values.isPresent(),
+                maxAge.isReplayed,
+                values.isPresent() || maxAge.isReplayed ? read.newestTime().orElse(0) : 0,
+                values.orElse(List.of()),
+                lastReplayed.map(member::replayOf).orElse(ReplayId.NONE),
+                lastReplayed.map(Measured::arrival).orElse(0L));
     }
 
     private void replace(String source, @Nullable SentContribution after) {

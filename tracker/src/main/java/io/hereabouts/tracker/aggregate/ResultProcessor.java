@@ -2,6 +2,7 @@ package io.hereabouts.tracker.aggregate;
 
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.processor.Cancellable;
@@ -54,7 +56,13 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     /** How long a result waits for contributions that were computed for another version of its rule. */
     private static final long RULE_CHANGE_MILLIS = 120_000;
 
-    private static final Result CLEARED = new Result("", null);
+    /** How long a replayed result waits for the other members after it has lost one; see {@link #isBeingUndone}. */
+    private static final long UNDO_MILLIS = 5_000;
+
+    private static final Result CLEARED = new Result("", null, ReplayId.NONE);
+
+    /** The last progress of a replayed result, and the time until which the result waits. */
+    private record Seen(ReplayProgress progress, long waitsUntil) {}
 
     private final Supplier<Aggregates> current;
     private final int partitions;
@@ -67,6 +75,8 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
 
     /** Since when each result has had contributions for another version of its rule. */
     private final Map<String, Long> mixedSince = new HashMap<>();
+
+    private final Map<String, Seen> seen = new HashMap<>();
 
     private KeyValueStore<String, ValueAndTimestamp<byte[]>> contributions;
     private KeyValueStore<String, ValueAndTimestamp<String>> results;
@@ -158,6 +168,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         if (aggregate == null || !aggregate.places().contains(place)) {
             computedAt.remove(key);
             mixedSince.remove(key);
+            seen.remove(key);
             if ((aggregate != null || aggregates.hasRemoved(rule)) && results.get(key) != null) {
                 results.delete(key);
                 if (!ContributionKeys.isReplayed(key)) {
@@ -166,7 +177,16 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
             }
             return;
         }
-        Tally tally = read(key, aggregate);
+        ReplayProgress progress = null;
+        if (ContributionKeys.isReplayed(key)) {
+            progress = new ReplayProgress();
+            scan(key, aggregate, progress::add);
+            if (isBeingUndone(key, progress, now)) {
+                due.put(key, now);
+                return;
+            }
+        }
+        Tally tally = read(key, aggregate, progress);
         if (!tally.isMixed()) {
             mixedSince.remove(key);
         } else if (now - mixedSince.computeIfAbsent(key, first -> now) < RULE_CHANGE_MILLIS) {
@@ -176,13 +196,16 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         computedAt.put(key, now);
         String liveKey = ContributionKeys.ofResult(place, rule);
         boolean isLive = key.equals(liveKey);
-        if (!isLive && (!tally.hasReports() || read(liveKey, aggregate).hasReports())) {
+        if (!isLive
+                && (!tally.hasReports()
+                        || read(liveKey, aggregate, /* progress= */ null).hasReports())) {
             endReplay(key, liveKey);
             return;
         }
         Result result = tally.resultOf(place);
         // An unchanged result is repeated for a new or changed alarm, which would otherwise never test it.
-        String text = result.payload() + result.replayedAt() + " " + aggregates.alarmsOn(topicOf(place, rule));
+        String text = result.payload() + result.replayedAt() + " " + result.replay()
+                + aggregates.alarmsOn(topicOf(place, rule));
         String replayKey = ContributionKeys.ofResult(place, ContributionKeys.source(rule, /* isReplayed= */ true));
         boolean isReplayRetained = isLive && results.get(replayKey) != null;
         if (!text.equals(ValueAndTimestamp.getValueOrNull(results.get(key)))
@@ -198,8 +221,25 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
     }
 
+    /**
+     * Returns whether a replay has recently lost members, and has sent nothing since. An undo reaches the members one
+     * after the other, and a result of the remaining ones would bring the replay back.
+     */
+    private boolean isBeingUndone(String key, ReplayProgress progress, long now) {
+        Seen before = seen.get(key);
+        long until = 0;
+        if (before != null && !progress.hasArrivalAfter(before.progress)) {
+            until = Math.min(
+                    now + UNDO_MILLIS,
+                    progress.hasFewerMembersThan(before.progress) ? Long.MAX_VALUE : before.waitsUntil);
+        }
+        seen.put(key, new Seen(progress, until));
+        return now < until;
+    }
+
     /** Lets the live result be published again if a replayed result is still the retained message. */
     private void endReplay(String replayKey, String liveKey) {
+        seen.remove(replayKey);
         ValueAndTimestamp<String> live = results.get(liveKey);
         if (results.get(replayKey) != null) {
             results.delete(replayKey);
@@ -210,24 +250,28 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
     }
 
+    private Tally read(String key, Aggregate aggregate, @Nullable ReplayProgress progress) {
+        Tally found = new Tally(aggregate, progress);
+        scan(key, aggregate, found::add);
+        return found;
+    }
+
     /** Reads the contributions to a place, without those of former members that no tracker has removed yet. */
-    private Tally read(String key, Aggregate aggregate) {
+    private void scan(String key, Aggregate aggregate, Consumer<Contribution> reader) {
         String place = ContributionKeys.place(key);
-        Tally found = new Tally(aggregate, ContributionKeys.isReplayed(key));
         try (var all = contributions.prefixScan(key, new StringSerializer())) {
             all.forEachRemaining(entry -> {
                 String member = entry.key.substring(key.length());
                 try {
                     if (aggregate.membership() == null
                             || aggregate.membership().placesOf(member).contains(place)) {
-                        found.add(Framing.decode(entry.value.value(), Contribution.class));
+                        reader.accept(Framing.decode(entry.value.value(), Contribution.class));
                     }
                 } catch (UndecodableException e) {
                     LOG.error("Ignoring the contribution of {} to {}: {}", member, place, e.getMessage());
                 }
             });
         }
-        return found;
     }
 
     private static String topicOf(String place, String rule) {
@@ -245,7 +289,8 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
                 .setEventTime(result.replayedAt() == null ? now : result.replayedAt())
                 .setPayloadFormatIndicator(1)
                 .setContentType("application/json")
-                .setUserProperties(result.replayedAt() == null ? List.of() : List.of(ReplayedProperty.mark(names)))
+                .setUserProperties(
+                        result.replayedAt() == null ? List.of() : ReplayedProperty.marks(result.replay(), names))
                 .setPayload(StandardCharsets.UTF_8.encode(result.payload()))
                 .build();
         context().forward(new Record<>(place, Framing.encode(publication), now));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.schemas.avro.Contribution;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.world.PlaceMembers;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -23,22 +24,23 @@ final class Tally {
      * The result for one place.
      *
      * @param payload JSON
-     * @param replayedAt the event time of the newest value if the values are replayed; otherwise null
+     * @param replayedAt the event time if the values are replayed; otherwise null
+     * @param replay the {@link ReplayId} of replayed values
      */
-    record Result(String payload, @Nullable Long replayedAt) {}
+    record Result(String payload, @Nullable Long replayedAt, String replay) {}
 
     private final Aggregate aggregate;
-    private final boolean isReplayed;
+    private final @Nullable ReplayProgress progress;
     private final int digest;
     private final List<DoubleSummaryStatistics> values = new ArrayList<>();
     private final List<DoubleSummaryStatistics> weights = new ArrayList<>();
     private int members;
     private int reporting;
-    private long newest;
     private boolean isMixed;
 
-    Tally(Aggregate aggregate, boolean isReplayed) {
-        this.isReplayed = isReplayed;
+    /** @param progress null for the live result */
+    Tally(Aggregate aggregate, @Nullable ReplayProgress progress) {
+        this.progress = progress;
         this.aggregate = aggregate;
         this.digest = aggregate.rule().digest();
         for (int field = 0; field < aggregate.rule().fields().size(); field++) {
@@ -49,11 +51,15 @@ final class Tally {
 
     void add(Contribution member) {
         // Version 4.0.0 has written replayed values under the keys of live ones.
-        if (member.getReplayed() != isReplayed) {
+        if (member.getReplayed() != (progress != null)) {
             return;
         }
         if (member.getDigest() != digest) {
             isMixed = true;
+            return;
+        }
+        // An earlier replay has left the values of its end, which a replay of the same period has not reached yet.
+        if (progress != null && member.getTime() > progress.time()) {
             return;
         }
         members++;
@@ -61,7 +67,6 @@ final class Tally {
             return;
         }
         reporting++;
-        newest = Math.max(newest, member.getTime());
         for (int field = 0; field < values.size(); field++) {
             double value = member.getValues().get(2 * field);
             double weight = member.getValues().get(2 * field + 1);
@@ -97,7 +102,9 @@ final class Tally {
                 "members",
                 membership == null ? members : membership.membersOf(place).size());
         payload.put("reporting", reporting);
-        return new Result(payload.toString(), isReplayed ? newest : null);
+        return progress == null
+                ? new Result(payload.toString(), null, ReplayId.NONE)
+                : new Result(payload.toString(), progress.time(), progress.replay());
     }
 
     /** Returns NaN if no member has a value, and an infinite number after an overflow. */

@@ -100,10 +100,8 @@ public record Whereabouts(
         return report.fix() == null ? null : GeofenceVisits.stateAfter(null, report.fix());
     }
 
-    /** Returns the ids of the fixed geofences that contain the entity's position. Hysteresis does not count. */
-    public List<String> geofencesAround(String collection, boolean isReplayed) {
-        ReplayedTrip trip = isReplayed ? replayed.newest() : null;
-        StateFix fix = isReplayed ? (trip == null ? null : trip.getFix()) : live.fix();
+    /** Returns the ids of the fixed geofences that contain a fix, or else the entity. Hysteresis does not count. */
+    public List<String> geofencesAround(String collection, @Nullable StateFix fix) {
         return Objects.requireNonNullElse(
                         visitsAt(collection, fix == null ? inWorld() : fix), List.<CollectionVisit>of())
                 .stream()

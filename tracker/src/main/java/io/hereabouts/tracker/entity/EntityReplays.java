@@ -78,7 +78,7 @@ final class EntityReplays {
         }
         Values own = new Values(before.getOwnPayloads());
         // All values are from an entity's only replay, so that case needs no copy.
-        if (!replays.isEmpty() || !own.payloads().isEmpty()) {
+        if (!report.isResult() && (!replays.isEmpty() || !own.payloads().isEmpty())) {
             var measured = new Measured(Math.min(time, report.appendedAt()), report.appendedAt());
             own = own.after(report.topic(), report.publication().getPayload(), measured);
         }
@@ -88,7 +88,7 @@ final class EntityReplays {
                 Math.max(before.getUntil(), Math.max(time, fixTime)),
                 before.getFirstArrival(),
                 report.appendedAt(),
-                before.getMessages() + 1,
+                before.getMessages() + (report.isResult() ? 0 : 1),
                 before.getHasFixes() || report.fix() != null,
                 /* reported= */ false,
                 own.payloads(),
@@ -196,9 +196,26 @@ final class EntityReplays {
         return active != null && isHidden(active) ? new Values(active.getOwnPayloads()) : values.replayed();
     }
 
+    /** Returns the trip at the end of the active replay's period, or the newest trip if that replay has no id. */
+    @Nullable
+    ReplayedTrip tripOfActive() {
+        boolean hasNoId = replays.isEmpty() || isActive(ReplayId.NONE);
+        return alarms.where()
+                .replayed()
+                .tripAt(hasNoId ? Long.MAX_VALUE : replays.getLast().getUntil());
+    }
+
+    /** Returns the id of the replay that has set a replayed value. */
+    String idOf(Measured value) {
+        return replays.reversed().stream()
+                .filter(replay -> hasSet(replay, value))
+                .map(AppliedReplay::getId)
+                .findFirst()
+                .orElse(ReplayId.NONE);
+    }
+
     private boolean isHidden(AppliedReplay replay) {
-        return alarms.hasAlarmsOnState()
-                && !replay.getId().equals(ReplayId.NONE)
+        return !replay.getId().equals(ReplayId.NONE)
                 && !replay.getOwnPayloads().isEmpty()
                 && values.replayed().newestTime().orElse(Long.MIN_VALUE) > replay.getUntil();
     }

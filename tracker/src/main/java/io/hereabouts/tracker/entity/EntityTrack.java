@@ -8,6 +8,7 @@ import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.avro.StateGeofence;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
@@ -331,7 +332,7 @@ public final class EntityTrack {
         @Override
         public Values values() {
             if (isReplayed) {
-                return values.replayed().onTopics(topic -> !TrackerTopics.isAggregate(topic));
+                return replays.valuesOfActive().onTopics(topic -> !TrackerTopics.isAggregate(topic));
             }
             return silence.hasOwnLiveMessages() ? values.live() : Values.NONE;
         }
@@ -345,13 +346,26 @@ public final class EntityTrack {
                     : Measured.ofEntity(where.live().fix(), read, lastHeard);
         }
 
+        @Override
+        public String replayOf(Measured value) {
+            return replays.idOf(value);
+        }
+
         /** Only the entities that have published on the collection's topic filter belong to it. */
         @Override
         public List<String> geofences(String collection) {
             CollectionRule rule = Objects.requireNonNull(where.rules().collectionRule(collection));
             return values().onTopics(rule.topic()::matches).payloads().isEmpty()
                     ? List.of()
-                    : where.geofencesAround(collection, isReplayed);
+                    : where.geofencesAround(collection, fix());
+        }
+
+        private @Nullable StateFix fix() {
+            if (!isReplayed) {
+                return where.live().fix();
+            }
+            ReplayedTrip trip = replays.tripOfActive();
+            return trip == null ? null : trip.getFix();
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.StatePayload;
 import io.hereabouts.schemas.avro.TrackedEntity;
-import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
 import io.hereabouts.tracker.geofence.ReplayedTrips;
@@ -52,8 +51,7 @@ final class ReplayUndo {
     private static List<StatePayload> valuesAfter(
             AppliedReplay replay, List<AppliedReplay> others, TrackedEntity state) {
         Values all = new Values(Objects.requireNonNullElse(state.getReplayedPayloads(), List.of()));
-        Values rest = all.onlyFresh(measured -> !EntityReplays.hasSet(replay, measured))
-                .mergedWith(all.onTopics(TrackerTopics::isAggregate));
+        Values rest = all.onlyFresh(measured -> !EntityReplays.hasSet(replay, measured));
         for (AppliedReplay other : others) {
             rest = rest.mergedWith(new Values(other.getOwnPayloads()));
         }

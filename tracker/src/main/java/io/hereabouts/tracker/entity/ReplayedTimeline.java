@@ -4,6 +4,7 @@ import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.event.Fix;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StoredWaitingFix;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.EntityAlarms;
 import io.hereabouts.tracker.alarm.ReplayedAlarmSpans;
@@ -46,7 +47,7 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
     Outcome apply(MessageContent message) {
         Report report = message.report();
         String replay = report.replay();
-        if (!report.isResult()) {
+        if (belongsToReplay(report)) {
             if (!replays.isActive(replay)) {
                 waiting.release(report.appendedAt());
             }
@@ -68,7 +69,12 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
 
     /** Returns the replayed values that the rules see with a message. */
     Values valuesFor(Report report) {
-        return report.isResult() ? values.replayed() : replays.valuesOfActive();
+        return report.isResult() || !alarms.hasAlarmsOnState() ? values.replayed() : replays.valuesOfActive();
+    }
+
+    /** A result without an id cannot be undone, and so has nothing to be listed for. */
+    private static boolean belongsToReplay(Report report) {
+        return !report.isResult() || !report.replay().equals(ReplayId.NONE);
     }
 
     @Override
@@ -114,7 +120,7 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
     }
 
     private void emitFor(Report report, List<TrackerEvent> caused) {
-        if (!report.isResult()) {
+        if (belongsToReplay(report)) {
             caused.forEach(event -> replays.include(event.time()));
         }
         emit.accept(caused);

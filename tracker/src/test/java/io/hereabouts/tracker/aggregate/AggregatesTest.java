@@ -10,6 +10,7 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -38,6 +39,8 @@ class AggregatesTest {
 
     private static final String WEST = "POLYGON ((0 1, 1 1, 1 2, 0 2, 0 1))";
     private static final String EAST = "POLYGON ((1 1, 2 1, 2 2, 1 2, 1 1))";
+
+    private static final long REPLAYED_DAY = 1_490_000_000_000L;
 
     private static final String PARKING = """
             aggregates:
@@ -377,6 +380,111 @@ class AggregatesTest {
         assertThat(requireNonNull(tracker.states().get("district/west")).getPayloads())
                 .extracting(each -> UTF_8.decode(each.getPayload()).toString())
                 .containsExactly("{\"members\":0,\"reporting\":0}");
+    }
+
+    private void replayFree(String replay, String garage, int second, int free) throws Exception {
+        tracker.publish(
+                garage,
+                tracker.message("parking/state", "{\"free\": " + free + "}")
+                        .setEventTime(REPLAYED_DAY + second * 1_000L)
+                        .setUserProperties(ReplayedProperty.marks(replay, UserPropertyNames.DEFAULT)));
+        pass(20);
+    }
+
+    /** Returns the replay, the second and the payload of each replayed result. */
+    private List<String> replayedResults() {
+        return published.stream()
+                .filter(result -> ReplayedProperty.isIn(result, UserPropertyNames.DEFAULT))
+                .map(result -> ReplayId.of(result, UserPropertyNames.DEFAULT) + " "
+                        + (result.getEventTime() - REPLAYED_DAY) / 1_000 + " "
+                        + UTF_8.decode(result.getPayload().duplicate())
+                                .toString()
+                                .replace("\"", ""))
+                .toList();
+    }
+
+    @Test
+    void shouldComputeTheResultsOfACorrectedReplayWithoutTheLaterValuesOfTheFirst() throws Exception {
+        tracker.useRules(PARKING);
+        pass(10);
+        replayFree("a", "garage/1", 0, 381);
+        replayFree("a", "garage/2", 60, 10);
+        replayFree("a", "garage/1", 120, 5);
+        replayFree("b", "garage/1", 0, 281);
+        replayFree("b", "garage/1", 90, 7);
+
+        assertThat(replayedResults())
+                .containsExactly(
+                        "a 0 {free:381,members:2,reporting:1}",
+                        "a 60 {free:391,members:2,reporting:2}",
+                        "a 120 {free:15,members:2,reporting:2}",
+                        "b 0 {free:281,members:2,reporting:1}",
+                        "b 90 {free:17,members:2,reporting:2}");
+
+        tracker.undo("b");
+        pass(20);
+        assertThat(replayedResults()).last().isEqualTo("a 120 {free:15,members:2,reporting:2}");
+
+        tracker.undo("a");
+        pass(20);
+        assertThat(retained).containsEntry("district/west", "{members:2,reporting:0}");
+    }
+
+    @Test
+    void shouldCountAVehicleWhereItsCorrectedReplayHasIt() throws Exception {
+        tracker.useRules(BUSES);
+        for (String replay : List.of("a", "b")) {
+            boolean isFirst = replay.equals("a");
+            tracker.publish(
+                    "bus/1",
+                    tracker.replayed(isFirst ? 0.5 : 1.5, 1.5, REPLAYED_DAY + (isFirst ? 600_000 : 0))
+                            .setUserProperties(ReplayedProperty.marks(replay, UserPropertyNames.DEFAULT)));
+            pass(20);
+        }
+
+        assertThat(retained)
+                .containsEntry("district/west", "{members:0,reporting:0}")
+                .containsEntry("district/east", "{members:1,reporting:1}");
+    }
+
+    @Test
+    void shouldPublishNoResultWhileAReplayLosesOneMemberAfterTheOther() throws Exception {
+        tracker.useRules(PARKING + "    every: 0\n");
+        pass(10);
+        replayFree("a", "garage/1", 0, 1);
+        replayFree("a", "garage/2", 60, 10);
+
+        for (String garage : List.of("garage/1", "garage/2")) {
+            tracker.publish(garage, tracker.message(TrackerTopics.FORGET, ""));
+            pass(2);
+        }
+        pass(20);
+
+        assertThat(replayedResults()).hasSize(2);
+        assertThat(retained).containsEntry("district/west", "{members:2,reporting:0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "test: state, "})
+    void shouldRaiseTheAlarmOfAPlaceInEachReplayAndEndItWithAnUndo(String test) throws Exception {
+        tracker.useRules(PARKING + "alarms: {full: {topic: '$hereabouts/aggregates/parking/#', " + test
+                + "raise: payload.free < 5}}");
+        pass(10);
+        replayFree("a", "garage/1", 600, 1);
+        replayFree("b", "garage/1", 0, 2);
+        assertThat(requireNonNull(tracker.states().get("district/west")).getAlarms())
+                .hasSize(1);
+
+        tracker.undo("a");
+        tracker.undo("b");
+        pass(20);
+
+        assertThat(requireNonNull(tracker.states().get("district/west")).getAlarms())
+                .isEmpty();
+        assertThat(tracker.events())
+                .filteredOn(event -> event.getTopic().contains("/full/"))
+                .extracting(event -> ReplayId.of(event, UserPropertyNames.DEFAULT))
+                .containsExactly("a", "b");
     }
 
     @Test
