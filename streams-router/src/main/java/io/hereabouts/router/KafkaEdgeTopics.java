@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -73,6 +74,11 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     @Override
     public boolean isAlive(EdgeId edge) {
         return liveness.isAlive(edge);
+    }
+
+    @Override
+    public Set<EdgeId> alive() {
+        return liveness.alive();
     }
 
     @Override

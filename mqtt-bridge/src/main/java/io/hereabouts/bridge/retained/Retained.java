@@ -112,9 +112,10 @@ final class Retained extends RetainedMessage {
     @Override
     public Message message() {
         try {
-            // Reusing the parsed geofence cuts a subscriber's jump among 500 large areas from 0.6 ms to 0.2 ms.
+            // The publication is not validated again. Reusing the parsed geofence cuts a subscriber's jump among 500
+            // large areas from 0.6 ms to 0.2 ms.
             Area parsed = parsedGeofence();
-            return parsed == null
+            return parsed == null && hasGeofence()
                     ? Message.of(key().entity(), publication(), 0)
                     : new Message(key().entity(), publication(), 0, location(), parsed);
         } catch (UndecodableException e) {

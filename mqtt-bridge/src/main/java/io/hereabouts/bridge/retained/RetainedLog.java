@@ -51,54 +51,60 @@ final class RetainedLog {
         this.ignored = ignored;
     }
 
-    /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
-    Optional<Retained> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
-        return apply(record, feed, message -> false);
+    /** Applies a record to the table. Returns the new state of the record's key, or empty if the record is invalid. */
+    Optional<RetainedOrder.Stored> apply(ConsumerRecord<byte[], byte[]> record) {
+        return apply(record, message -> false);
     }
 
     /**
      * Applies a record while the edge starts. A message that the backlog takes uses no memory in the table, but still
      * replaces the older message of its key.
      */
-    void load(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, ExpiredBacklog backlog) {
-        var _ = apply(record, feed, backlog::takes);
+    Optional<RetainedOrder.Stored> load(ConsumerRecord<byte[], byte[]> record, ExpiredBacklog backlog) {
+        return apply(record, backlog::takes);
     }
 
-    private Optional<Retained> apply(
-            ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped) {
+    private Optional<RetainedOrder.Stored> apply(ConsumerRecord<byte[], byte[]> record, Predicate<Retained> isSkipped) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
-            Change change = apply(key, record, feed, isSkipped);
+            RetainedVersion version = RetainedVersion.of(record);
+            Change change = apply(key, version, record, isSkipped);
             if (change == Change.OLDER) {
                 outOfOrder.put(key, new Rewrite(Objects.requireNonNull(table.version(key)), Long.MIN_VALUE));
             } else {
                 outOfOrder.remove(key);
             }
-            return change == Change.APPLIED ? Optional.ofNullable(table.get(key)) : Optional.empty();
+            SourcePosition position =
+                    Objects.requireNonNullElse(table.version(key), version).position();
+            return Optional.of(new RetainedOrder.Stored(key, position, table.get(key)));
         } catch (UndecodableException e) {
-            ignored.accept("undecodable");
-            LOG.warn(
-                    "Skipping the retained publication in {}-{} at offset {}: {}",
-                    record.topic(),
-                    record.partition(),
-                    record.offset(),
-                    e.getMessage());
+            onUndecodable(record, e);
             return Optional.empty();
         }
     }
 
+    private void onUndecodable(ConsumerRecord<byte[], byte[]> record, UndecodableException cause) {
+        ignored.accept("undecodable");
+        LOG.warn(
+                "Skipping the retained publication in {}-{} at offset {}: {}",
+                record.topic(),
+                record.partition(),
+                record.offset(),
+                cause.getMessage());
+    }
+
     private Change apply(
-            RetainedKey key, ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped)
+            RetainedKey key,
+            RetainedVersion version,
+            ConsumerRecord<byte[], byte[]> record,
+            Predicate<Retained> isSkipped)
             throws UndecodableException {
-        RetainedVersion version = RetainedVersion.of(record);
         boolean isUnknown = version.position().equals(SourcePosition.UNKNOWN);
         if (record.value() == null && isUnknown) {
-            feed.forgotten(key);
             table.forget(key);
             return Change.APPLIED;
         }
         if (record.value() == null) {
-            feed.cleared(key, version);
             return table.clear(key, version);
         }
         if (isUnknown) {
@@ -109,10 +115,9 @@ final class RetainedLog {
             next = Retained.of(key, version, record);
         } catch (UnknownSchemaException e) {
             // The message that the record has replaced is outdated, and its expiry would delete the record in Kafka.
-            feed.forgotten(key);
             table.forget(key);
-            outOfOrder.remove(key);
-            throw e;
+            onUndecodable(record, e);
+            return Change.SAME;
         }
         if (isSkipped.test(next)) {
             return table.clear(key, version);
@@ -120,15 +125,10 @@ final class RetainedLog {
         if (next.isFromSource() && table.exceedsLimitOfSources(next)) {
             // The key gets no tombstone, because a rewrite would then delete the message in Kafka.
             onFull(key);
-            feed.forgotten(key);
             table.forget(key);
             return Change.SAME;
         }
-        Change change = table.put(next);
-        if (change == Change.APPLIED) {
-            feed.changed(next);
-        }
-        return change;
+        return table.put(next);
     }
 
     private void onFull(RetainedKey key) {

@@ -37,17 +37,32 @@ final class RetainedSnapshot {
     /** The messages that follow {@link #head}; null while the snapshot is not loaded. */
     private @Nullable Iterator<Reference<RetainedMessage>> rest;
 
+    private int size;
+
     private RetainedSnapshot(Subscription subscription, Watermarks upTo) {
         this.subscription = subscription;
         this.id = idOf(subscription);
         this.upTo = upTo;
     }
 
-    /** Creates a loaded snapshot of these messages, which must be in {@link RetainedMessage#SENDING_ORDER}. */
-    static RetainedSnapshot of(Subscription subscription, List<? extends RetainedMessage> messages) {
+    /**
+     * Creates a loaded snapshot of these messages, which must be in {@link RetainedMessage#SENDING_ORDER}. Returns
+     * empty if there are none.
+     */
+    static Optional<RetainedSnapshot> of(Subscription subscription, List<? extends RetainedMessage> messages) {
+        if (messages.isEmpty()) {
+            return Optional.empty();
+        }
         RetainedSnapshot snapshot = new RetainedSnapshot(subscription, new Watermarks());
         messages.forEach(message -> snapshot.upTo.advance(message.position()));
         snapshot.begin(messages);
+        return Optional.of(snapshot);
+    }
+
+    /** Creates a snapshot that is not loaded, of all matching messages up to these positions. */
+    static RetainedSnapshot upTo(Subscription subscription, Watermarks positions) {
+        RetainedSnapshot snapshot = new RetainedSnapshot(subscription, positions);
+        snapshot.next = SourcePosition.UNKNOWN;
         return snapshot;
     }
 
@@ -67,6 +82,11 @@ final class RetainedSnapshot {
     Optional<UnsentRetained> toRecord() {
         return Optional.ofNullable(next)
                 .map(at -> new UnsentRetained(id, at.generation(), at.partition(), at.offset(), upTo.toList()));
+    }
+
+    /** Returns the number of messages that were loaded last. */
+    int size() {
+        return size;
     }
 
     boolean isLoaded() {
@@ -102,8 +122,7 @@ final class RetainedSnapshot {
 
     /** Returns false if the message was retained after the SUBSCRIBE had found its messages. */
     boolean covers(RetainedMessage message) {
-        SourcePosition at = message.position();
-        return upTo.covers(at.generation(), at.partition(), at.offset());
+        return upTo.covers(message.position());
     }
 
     /** Removes and returns the next message of a loaded snapshot; null if there is none. */
@@ -115,6 +134,7 @@ final class RetainedSnapshot {
     }
 
     private void begin(List<? extends RetainedMessage> messages) {
+        size = messages.size();
         rest = messages.stream().map(RetainedMessage::softReference).toList().iterator();
         advance();
     }
