@@ -139,7 +139,7 @@ public final class FieldEdge implements AutoCloseable, HealthCheck {
         var position = stored.checkpoint()
                 .orElseGet(() -> new LogPosition(config.edge().edge(), store.end(), new Watermarks()));
         var dispatcher = subscribers.dispatchFrom(
-                new DeliveryDispatcher.Start(position, store.end()), List.of(retained.copies()));
+                new DeliveryDispatcher.Start(position, store.end()), List.of(retained.versions()));
         var security = Security.withMembers(
                 lifecycle,
                 edgeConfig,

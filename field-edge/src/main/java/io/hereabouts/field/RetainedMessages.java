@@ -8,13 +8,13 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.RecordRef;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.outbox.Outboxes;
-import io.hereabouts.bridge.retained.RecentCopies;
+import io.hereabouts.bridge.retained.LiveVersions;
 import io.hereabouts.bridge.retained.RetainedCatalog;
 import io.hereabouts.bridge.retained.RetainedIndex;
 import io.hereabouts.bridge.retained.RetainedMessage;
 import io.hereabouts.bridge.retained.RetainedMoves;
+import io.hereabouts.bridge.retained.RetainedPlaces;
 import io.hereabouts.bridge.retained.RetainedSenders;
-import io.hereabouts.bridge.retained.RetainedView;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
@@ -24,7 +24,6 @@ import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.field.journal.FieldJournal;
 import io.hereabouts.field.journal.JournalStore;
 import io.hereabouts.field.journal.ParsedRow;
-import io.hereabouts.model.index.Matches;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
@@ -50,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the edge loop.
  */
 final class RetainedMessages implements RetainedSource {
+    private static final int SEND_IF_NEW = 1;
 
     /** The limit for one call of {@link #releaseExpired}, during which publications wait for the journal thread. */
     private static final int MAX_RELEASED = 5_000;
@@ -92,10 +92,10 @@ final class RetainedMessages implements RetainedSource {
     private final LocalRouter router;
     private final SubscriptionTable subscriptions;
     private final RetainedSenders senders;
-    private final RecentCopies copies;
+    private final LiveVersions versions;
     private final RetainedMoves moves;
-    private final RetainedView<Retained> view = new RetainedView<>();
-    private final RetainedIndex<Retained> byKey = view.byTopic();
+    private final RetainedIndex<Retained> byKey = new RetainedIndex<>();
+    private final RetainedPlaces byPlace = new RetainedPlaces();
 
     /**
      * Loads the retained messages. Reads the journal on the calling thread, so it must be called before the journal
@@ -115,19 +115,31 @@ final class RetainedMessages implements RetainedSource {
         this.loop = lifecycle.loop();
         this.router = router;
         this.subscriptions = subscribers.table();
-        this.copies = new RecentCopies(subscribers.clients(), live -> positionOf(live.ref()), MONOTONIC);
         this.senders = new RetainedSenders(
                 subscriptions,
+                subscribers.clients(),
                 subscribers.outboxes(),
                 subscribers.fanOut(),
-                copies,
                 loop,
                 loop.clock(),
+                MONOTONIC,
                 (subscription, among) -> CompletableFuture.completedFuture(matching(subscription, among)));
-        this.moves = RetainedMoves.start(lifecycle, view.byPlace(), subscriptions, subscribers.clients(), senders);
+        this.versions =
+                new LiveVersions(byPlace, subscribers.clients(), senders, live -> positionOf(live.ref()), MONOTONIC);
+        this.moves = RetainedMoves.start(lifecycle, byPlace, subscriptions, subscribers.clients(), senders, versions);
         journal.forEachRetained(row -> ParsedRow.of(row, names)
-                .ifPresent(parsed -> view.put(new Retained(parsed, JournalLog.routed(parsed, List.of())))));
+                .ifPresent(parsed -> add(new Retained(parsed, JournalLog.routed(parsed, List.of())))));
         metrics.sampledGauge(loop, "hereabouts.edge.retained", byKey::size);
+    }
+
+    private void add(Retained retained) {
+        byKey.put(retained.key(), retained);
+        byPlace.put(retained);
+    }
+
+    private void remove(RetainedKey key) {
+        byKey.remove(key);
+        byPlace.remove(key);
     }
 
     /** Removes expired messages from the journal, and then from the index. Must be called on the journal thread. */
@@ -145,12 +157,12 @@ final class RetainedMessages implements RetainedSource {
 
     private void removeUnlessReplaced(Retained retained) {
         if (retained.equals(byKey.get(retained.key()))) {
-            view.remove(retained.key());
+            remove(retained.key());
         }
     }
 
     RetainedCatalog catalog() {
-        return new RetainedCatalog(byKey, view.byPlace());
+        return new RetainedCatalog(byKey, byPlace);
     }
 
     /** Returns a sorted view of the keys. Thread-safe. */
@@ -177,14 +189,25 @@ final class RetainedMessages implements RetainedSource {
      */
     void put(ParsedRow parsed, Routed routed) {
         if (!parsed.publication().getPayload().hasRemaining()) {
-            view.remove(keyOf(parsed));
+            remove(keyOf(parsed));
             return;
         }
         var retained = new Retained(parsed, routed);
-        view.put(retained);
+        add(retained);
         if (parsed.relayed().getRetained()) {
             // This retained message from the uplink is new to this edge, so no subscription has received it.
-            senders.offerToMatching(retained, router.handles(parsed), any -> true);
+            for (long handle : router.handles(parsed)) {
+                subscriptions.forEachCandidate(
+                        handle,
+                        parsed.publication().getTopic(),
+                        routed.message().location(),
+                        subscription -> {
+                            if (!subscription.isShared()
+                                    && subscription.options().retainHandling() <= SEND_IF_NEW) {
+                                senders.offer(subscription, retained, routed.message());
+                            }
+                        });
+            }
         }
     }
 
@@ -209,8 +232,8 @@ final class RetainedMessages implements RetainedSource {
         senders.restore(client);
     }
 
-    RecentCopies copies() {
-        return copies;
+    LiveVersions versions() {
+        return versions;
     }
 
     @Override

@@ -143,12 +143,12 @@ public final class Edge implements AutoCloseable, HealthCheck {
         var retained = new RetainedPublications(
                 lifecycle,
                 config,
+                loop,
                 metrics,
                 admin,
                 () -> Math.max(member.joinedAt(), sessionTopic.peers().kafkaTime()),
                 writer,
                 generations,
-                sessionTopic.checkpoint(),
                 interests,
                 subscribers.table(),
                 subscribers.clients,
@@ -177,7 +177,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 locations.ownPositions(),
                 security::isKnown);
         var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
-        var dispatcher = subscribers.dispatchFrom(deliveries.start(), retained.interceptors());
+        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.versions()));
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));
@@ -191,7 +191,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 lookup,
                 subscribers,
                 dispatcher,
-                retained.source(),
+                retained,
                 sessionTopic);
         var _ = broker.sessions().vacated().thenRun(member::vacate);
         var fieldEdges = Optional.of(new FieldEdges(
@@ -220,7 +220,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 backpressure::passed,
                 subscribers.shared::capacity);
         lifecycle.followAfterStart(consumer.follower());
-        retained.start(dispatcher);
+        retained.start(dispatcher::position);
         this.clients = broker.clients();
         this.routes = broker.routes(retained.catalog(), fieldEdges);
         this.server = broker.start(eventLoops, fieldEdges, Optional.of(locations));

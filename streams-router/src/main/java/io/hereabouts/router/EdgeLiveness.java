@@ -59,10 +59,6 @@ final class EdgeLiveness implements AutoCloseable {
         return alive.contains(edge);
     }
 
-    Set<EdgeId> alive() {
-        return alive;
-    }
-
     HealthCheck health() {
         return follower;
     }

@@ -1,7 +1,6 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
-import java.util.Set;
 
 /**
  * Tells the router whether an edge is alive, and whether the Kafka topic for its deliveries exists. The router writes
@@ -23,9 +22,6 @@ interface EdgeTopics {
 
     /** Returns whether an edge has renewed its lease within {@code router.edge-timeout}. */
     boolean isAlive(EdgeId edge);
-
-    /** Returns the edges for which {@link #isAlive} is true. */
-    Set<EdgeId> alive();
 
     /**
      * Discards the cached answers that Kafka topics are missing, so that the next {@link #checkExists} asks Kafka

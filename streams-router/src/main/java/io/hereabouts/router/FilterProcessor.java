@@ -2,6 +2,7 @@ package io.hereabouts.router;
 
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.avro.Barrier;
 import io.hereabouts.schemas.avro.Owner;
 import io.hereabouts.schemas.kafka.Keys;
@@ -143,7 +144,6 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             }
             FilterApplier.ActiveInterest active =
                     FilterApplier.apply(store.index(), key, record.value(), record.headers());
-            store.applied(source.offset());
             if (active != null) {
                 sendApplied(active.interest().edge(), active.requestId(), source, record.timestamp());
             }
@@ -192,7 +192,12 @@ final class FilterProcessor implements Processor<byte[], byte[], byte[], Object>
             metrics.edgeGone();
             return;
         }
-        byte[] value = store.encodeApplied(generation, source.offset());
+        byte[] value = Framing.encode(Applied.newBuilder()
+                .setGeneration(generation)
+                .setPartition(source.partition())
+                .setOwner(store.owner())
+                .setOffset(source.offset())
+                .build());
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(requestId).array();
         context.forward(new Record<>(key, new AddressedValue(topic.name(), value), timestamp), RouterTopology.APPLIED);
         metrics.applied();

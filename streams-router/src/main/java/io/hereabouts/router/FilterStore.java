@@ -1,9 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.model.index.FilterIndex;
-import io.hereabouts.schemas.avro.Applied;
 import io.hereabouts.schemas.kafka.OwnerEpochs;
-import io.hereabouts.schemas.record.Framing;
 import java.util.UUID;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
@@ -46,7 +44,6 @@ final class FilterStore implements StateStore {
     private FilterIndex index = EMPTY;
     private int partition = -1;
     private long owner = -1;
-    private long applied = -1;
     private boolean fenced;
     private long fencedSince = UNKNOWN;
     private boolean open;
@@ -83,23 +80,6 @@ final class FilterStore implements StateStore {
 
     long ownerOffset() {
         return OwnerEpochs.offsetOf(owner);
-    }
-
-    /** Notes that the index has the partition's records up to and including this offset. */
-    void applied(long offset) {
-        applied = offset;
-    }
-
-    /**
-     * Returns the last offset that was passed to {@link #applied(long)}, or that of the Owner record if it is higher.
-     */
-    long applied() {
-        return Math.max(applied, ownerOffset());
-    }
-
-    /** Encodes the Applied record which reports that the index has all records up to and including the offset. */
-    byte[] encodeApplied(int generation, long offset) {
-        return Framing.encode(new Applied(generation, partition, owner, offset));
     }
 
     /** Returns whether another task has written an Owner record to the partition after this store was loaded. */
@@ -151,7 +131,6 @@ final class FilterStore implements StateStore {
         FilterLoads.Loaded loaded = loads.load(partition, identity);
         index = loaded.index();
         owner = loaded.owner();
-        applied = -1;
         fenced = false;
         fencedSince = UNKNOWN;
         open = true;

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -74,11 +73,6 @@ final class KafkaEdgeTopics implements EdgeTopics, AutoCloseable {
     @Override
     public boolean isAlive(EdgeId edge) {
         return liveness.isAlive(edge);
-    }
-
-    @Override
-    public Set<EdgeId> alive() {
-        return liveness.alive();
     }
 
     @Override

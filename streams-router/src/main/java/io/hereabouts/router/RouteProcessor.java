@@ -2,7 +2,6 @@ package io.hereabouts.router;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.index.Matches;
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -11,7 +10,6 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.RerouteHeader;
-import io.hereabouts.schemas.kafka.RetainedHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.DeliveryBytes;
@@ -21,9 +19,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Processor;
@@ -34,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Matches each publication against the filters of its partition, and writes one delivery for each edge with a matching
- * interest. A retained publication goes to every live edge. Only the key, the topic name and the location of a
- * publication are decoded.
+ * interest. Only the key, the topic name and the location of a publication are decoded.
  *
  * <p>A publication in the wrong partition for its key becomes a dead letter. To save time, this is checked only if the
  * entity is unknown, if nothing matches, and for one in 1,024 other publications. A rerouted publication, which an edge
@@ -47,7 +42,6 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
     private static final byte[] ERASE = TrackerTopics.ERASE.getBytes(StandardCharsets.UTF_8);
 
     private static final int CHECKED_OFFSETS = 0x3ff;
-    private static final long[] ONLY_RETAINED = {RetainedHeader.HANDLE};
 
     private final Generation generation;
     private final EdgeTopics edges;
@@ -56,9 +50,6 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
     private @Nullable EdgeTopic[] topics = new EdgeTopic[8];
     private ProcessorContext<byte[], Object> context;
     private FilterStore store;
-
-    /** The offset of {@code filters} that all edges have last been told. */
-    private long reportedOffset = -1;
 
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first
     RouteProcessor(Generation generation, EdgeTopics edges, RouterMetrics metrics) {
@@ -72,7 +63,6 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         context = toContext;
         store = toContext.getStateStore(RouterTopology.STORE);
         topics = new EdgeTopic[8];
-        reportedOffset = -1;
     }
 
     @Override
@@ -130,47 +120,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
         if (matches.edges() == 0) {
             metrics.nothingMatched();
         }
-        if (RetainedHeader.isIn(publication.headers())) {
-            deliverRetained(publication, source);
-            return;
-        }
         for (int i = 0; i < matches.edges(); i++) {
             deliver(i, publication, source, null);
-        }
-    }
-
-    /** Delivers a publication to all live edges, which keep the retained messages in the order of their deliveries. */
-    private void deliverRetained(Record<byte[], byte[]> publication, RecordMetadata source) {
-        Set<EdgeId> unmatched = new HashSet<>(edges.alive());
-        reportApplied(unmatched, publication.timestamp());
-        for (int i = 0; i < matches.edges(); i++) {
-            int count = matches.handleCount(i);
-            long[] handles = Arrays.copyOf(matches.handles(i), count + 1);
-            handles[count] = RetainedHeader.HANDLE;
-            unmatched.remove(matches.edge(i));
-            deliver(topic(i), handles, handles.length, publication, source, null);
-        }
-        for (EdgeId edge : unmatched) {
-            deliver(edges.of(edge), ONLY_RETAINED, 1, publication, source, null);
-        }
-    }
-
-    /**
-     * Tells edges which slices the index has. An edge that has read later slices adds their neighborhoods to a retained
-     * delivery itself, because it has already sent these neighborhoods the previous message.
-     */
-    private void reportApplied(Set<EdgeId> to, long timestamp) {
-        if (store.applied() == reportedOffset || store.applied() == store.ownerOffset() || store.isFenced()) {
-            return;
-        }
-        reportedOffset = store.applied();
-        byte[] applied = store.encodeApplied(generation.number(), reportedOffset);
-        for (EdgeId edge : to) {
-            EdgeTopic topic = edges.of(edge);
-            if (topic.exists() || edges.checkExists(topic)) {
-                var value = new AddressedValue(topic.name(), applied);
-                context.forward(new Record<>(new byte[Long.BYTES], value, timestamp), RouterTopology.DELIVERIES);
-            }
         }
     }
 
@@ -287,16 +238,7 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
      */
     private void deliver(
             int index, Record<byte[], byte[]> publication, RecordMetadata source, @Nullable Headers headers) {
-        deliver(topic(index), matches.handles(index), matches.handleCount(index), publication, source, headers);
-    }
-
-    private void deliver(
-            EdgeTopic topic,
-            long[] handles,
-            int handleCount,
-            Record<byte[], byte[]> publication,
-            RecordMetadata source,
-            @Nullable Headers headers) {
+        EdgeTopic topic = topic(index);
         if (!topic.exists() && !edges.checkExists(topic)) {
             metrics.edgeGone();
             return;
@@ -307,8 +249,8 @@ final class RouteProcessor implements Processor<byte[], byte[], byte[], Object> 
                 store.owner(),
                 LeaderEpochHeader.read(publication.headers()),
                 source.offset(),
-                handles,
-                handleCount,
+                matches.handles(index),
+                matches.handleCount(index),
                 publication.value());
         if (value.length > TopicCatalogue.MAX_DELIVERY_BYTES) {
             metrics.deliveryTooLarge();

@@ -10,7 +10,6 @@ import io.hereabouts.schemas.avro.Delivery;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Receipt;
 import io.hereabouts.schemas.kafka.RerouteHeader;
-import io.hereabouts.schemas.kafka.RetainedHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.charset.StandardCharsets;
@@ -75,26 +74,6 @@ class RouterTopologyTest {
         assertThat(e1.duplicates()).isZero();
         assertThat(router.readEdge("e2").received("both").handles()).containsExactly(SOUTH.handle());
         assertThat(router.count("hereabouts.router.deliveries")).isEqualTo(2);
-    }
-
-    @Test
-    void shouldDeliverARetainedPublicationToEveryLiveEdgeAfterTheOffsetOfItsSlices() {
-        router.start();
-        List.of("matched", "idle", "dead").forEach(edge -> router.leased.add(EdgeId.of(edge)));
-        router.expireEdge("dead");
-        router.interest(CENTRE, "#", "matched", 1);
-        long slice = router.slice(CENTRE, 1, "car-1");
-
-        router.retain("car-1", "speed", "kept");
-        router.publish("car-1", "speed", "live");
-
-        assertThat(router.readEdge("matched").received("kept").handles())
-                .containsExactlyInAnyOrder(CENTRE.handle(), RetainedHeader.HANDLE);
-        EdgeDeliveries idle = router.readEdge("idle");
-        assertThat(idle.received()).containsOnlyKeys("kept");
-        assertThat(idle.received("kept").handles()).containsExactly(RetainedHeader.HANDLE);
-        assertThat(idle.hasApplied(Map.of(0, slice))).isTrue();
-        assertThat(router.sent("dead")).isEmpty();
     }
 
     @Test

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -54,10 +53,6 @@ final class SteppedRouter implements AutoCloseable {
     private final List<Loaded> toLoad = new ArrayList<>();
     private final Set<String> gone = new HashSet<>();
     private final Set<String> expired = new HashSet<>();
-
-    /** The edges that get all retained publications. */
-    final Set<EdgeId> leased = new HashSet<>();
-
     private final Map<String, EdgeDeliveries> logs = new HashMap<>();
     private final Map<EdgeId, EdgeTopic> edgeTopics = new HashMap<>();
     private TopicCatalogue topics = TopicCatalogue.withPartitions(1);
@@ -187,11 +182,6 @@ final class SteppedRouter implements AutoCloseable {
         publications(entity.getBytes(StandardCharsets.UTF_8), TestPublisher.publication(topic, payload));
     }
 
-    void retain(String entity, String topic, String payload) {
-        var headers = new RecordHeaders().add("retained", new byte[0]);
-        publication(entity.getBytes(StandardCharsets.UTF_8), TestPublisher.publication(topic, payload), headers, 0);
-    }
-
     void publications(byte @Nullable [] key, byte @Nullable [] value) {
         Objects.requireNonNull(publications).pipeInput(new TestRecord<>(key, value));
     }
@@ -288,11 +278,6 @@ final class SteppedRouter implements AutoCloseable {
         @Override
         public boolean isAlive(EdgeId edge) {
             return !expired.contains(edge.value());
-        }
-
-        @Override
-        public Set<EdgeId> alive() {
-            return leased.stream().filter(this::isAlive).collect(Collectors.toSet());
         }
 
         @Override

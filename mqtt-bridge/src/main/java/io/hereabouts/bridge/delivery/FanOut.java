@@ -18,7 +18,6 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.mqtt.FixSources;
-import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
@@ -35,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -168,12 +166,10 @@ public final class FanOut {
         List<Subscription> members = new ArrayList<>();
         int[] candidates = {0};
         boolean isForFieldEdges = RetainedClearing.isReplacement(publication);
-        Predicate<Subscription> getsNewVersion = reachedByNewPlace(publication);
         Consumer<Subscription> test = subscription -> {
             candidates[0]++;
             if ((!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
                     && matches(subscription, message)
-                    && !getsNewVersion.test(subscription)
                     && included.test(subscription)) {
                 (subscription.isShared() ? members : unshared).add(subscription);
             }
@@ -214,27 +210,6 @@ public final class FanOut {
         }
         overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
         return recipients;
-    }
-
-    /**
-     * Returns a test for the subscriptions whose geofences let them get a message at the publication's {@link
-     * NewPlace}. A field edge never passes, because it tests its own clients.
-     */
-    private Predicate<Subscription> reachedByNewPlace(Publication publication) {
-        NewPlace place = NewPlace.in(publication);
-        if (place == null) {
-            return any -> false;
-        }
-        Area area;
-        try {
-            area = Message.area(place.geofence(), place.location());
-        } catch (IllegalArgumentException e) {
-            return any -> false;
-        }
-        return each -> !UplinkProtocol.isFieldEdge(each.client())
-                && isInside(each.client(), area)
-                && (each.constraint().geofence() == null
-                        || Containment.of(place.location(), table.geofenceOf(each)) == Containment.INSIDE);
     }
 
     /** Returns one copy of a request to forget for each client and each entity that exits. */
@@ -324,7 +299,7 @@ public final class FanOut {
     }
 
     /** Visits the subscriptions with this handle that match the message's topic name, and may match its place. */
-    private void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {
+    public void forEachCandidate(long handle, Message message, Consumer<Subscription> each) {
         String topic = message.publication().getTopic();
         int unfenced = message.geofence() == null ? 0 : table.countUnfenced(handle, topic);
         Optional<Set<String>> near = unfenced > MAX_WITHOUT_INDEX
@@ -356,7 +331,7 @@ public final class FanOut {
         return subscription.constraint().detection() == null
                 && !isLocal(subscription, message.publication())
                 && isInside(subscription.client(), message)
-                && matcher.meetsConstraint(subscription, message, /* geofence= */ null);
+                && matcher.meetsConstraint(subscription, message);
     }
 
     /** Returns whether the client is now inside the message's geofence. Always true if the message has no geofence. */
@@ -382,25 +357,7 @@ public final class FanOut {
      * exclude the message. The caller must have checked the topic filter and the neighborhood.
      */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
-        return asRetained(subscription, message, () -> matches(subscription, message));
-    }
-
-    /**
-     * Like {@link #retained}, for a place that the subscriber may have left again. The caller must also have checked
-     * that this place is inside the message's geofence.
-     *
-     * @param around the area that the subscription's {@code AROUND} geofence had there; null if it has no such geofence
-     */
-    public Optional<Recipient> retainedAt(Subscription subscription, Message message, @Nullable Area around) {
-        return asRetained(
-                subscription,
-                message,
-                () -> !isLocal(subscription, message.publication())
-                        && matcher.meetsConstraint(subscription, message, around));
-    }
-
-    private Optional<Recipient> asRetained(Subscription subscription, Message message, BooleanSupplier matches) {
-        return !subscription.constraint().isSuspended() && matches.getAsBoolean()
+        return !subscription.constraint().isSuspended() && matches(subscription, message)
                 ? Optional.of(withCauses(
                         Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED),
                         List.of(subscription)))

@@ -74,7 +74,7 @@ public record Message(
         }
     }
 
-    static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
+    private static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
         Geofence fence = geofence == null ? null : MessageFences.readStored(geofence);
         if (fence instanceof Geofence.Around around) {
             require(location != null, "AROUND and no location");

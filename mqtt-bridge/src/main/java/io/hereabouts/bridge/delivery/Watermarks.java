@@ -53,10 +53,6 @@ public final class Watermarks {
         return at >= 0 && offset <= offsets[at];
     }
 
-    public boolean covers(SourcePosition position) {
-        return covers(position.generation(), position.partition(), position.offset());
-    }
-
     public boolean covers(Delivery delivery) {
         int at = Arrays.binarySearch(sources, source(delivery.getGeneration(), delivery.getPartition()));
         return at >= 0 && !isNew(at, delivery.getLeaderEpoch(), delivery.getOffset());
@@ -94,6 +90,14 @@ public final class Watermarks {
     /** Marks the publication at this position, and all earlier ones in its partition, as seen. */
     public void advance(SourcePosition position) {
         advance(source(position.generation(), position.partition()), /* leaderEpoch= */ 0, position.offset());
+    }
+
+    /** Marks the publication at this position, and all later ones in its partition, as not seen. */
+    public void truncate(SourcePosition from) {
+        int at = Arrays.binarySearch(sources, source(from.generation(), from.partition()));
+        if (at >= 0) {
+            offsets[at] = Math.min(offsets[at], from.offset() - 1);
+        }
     }
 
     private boolean advance(long source, long leaderEpoch, long offset) {

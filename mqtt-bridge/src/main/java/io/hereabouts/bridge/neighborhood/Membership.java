@@ -1,7 +1,6 @@
 package io.hereabouts.bridge.neighborhood;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import java.util.Collection;
 
 /** A read-only view of the entities in each neighborhood. It reflects the records read from Kafka so far. */
 public interface Membership {
@@ -13,7 +12,4 @@ public interface Membership {
 
     /** Returns the ids of the neighborhood's entities. During a partition expansion, an id can occur twice. */
     Iterable<String> of(NeighborhoodId neighborhood);
-
-    /** Returns the neighborhoods whose slices in a partition of {@code filters} have a higher offset than this one. */
-    Collection<NeighborhoodId> changedAfter(int generation, int partition, long offset);
 }

@@ -16,18 +16,14 @@ import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -71,9 +67,6 @@ public final class MembershipCache implements Membership {
      */
     private final Map<NeighborhoodId, Map<Place, CachedSlice>> slices = new ConcurrentHashMap<>();
 
-    /** The neighborhoods of the cached slices in each partition, by the offsets of these slices. */
-    private final Map<Place, NavigableMap<Long, NeighborhoodId>> byOffset = new ConcurrentHashMap<>();
-
     private final TopicReader reader;
     private final TopicCatalogue topics;
     private final Supplier<Generations> generations;
@@ -113,9 +106,7 @@ public final class MembershipCache implements Membership {
      */
     public void follow(Set<NeighborhoodId> wanted) {
         followGenerations();
-        if (slices.keySet().retainAll(wanted)) {
-            byOffset.values().forEach(ofPlace -> ofPlace.values().retainAll(wanted));
-        }
+        slices.keySet().retainAll(wanted);
         wanted.forEach(this::add);
     }
 
@@ -139,7 +130,8 @@ public final class MembershipCache implements Membership {
             return;
         }
         try {
-            put(neighborhood, new Place(index.generation, ref.partition()), decode(ref, value));
+            Objects.requireNonNull(slices.get(neighborhood))
+                    .put(new Place(index.generation, ref.partition()), decode(ref, value));
         } catch (UndecodableException e) {
             LOG.warn("Skipping a slice of neighborhood {}: {}", neighborhood, e.getMessage());
         }
@@ -167,7 +159,6 @@ public final class MembershipCache implements Membership {
         Set<Integer> numbers = Set.copyOf(partitions.values());
         indexes.values().removeIf(index -> !numbers.contains(index.generation));
         slices.values().forEach(slice -> slice.keySet().removeIf(place -> !numbers.contains(place.generation())));
-        byOffset.keySet().removeIf(place -> !numbers.contains(place.generation()));
     }
 
     /** Applies a polled record of {@code filters}. Returns the change to a followed neighborhood, if there is one. */
@@ -208,7 +199,7 @@ public final class MembershipCache implements Membership {
             return Optional.empty();
         }
         Set<String> ids = before == null ? Set.of() : before.ids();
-        put(neighborhood, place, next);
+        ofNeighborhood.put(place, next);
         Set<String> entered = without(next.ids(), ids);
         Set<String> left = without(ids, next.ids());
         ofNeighborhood.forEach((other, slice) -> {
@@ -220,22 +211,6 @@ public final class MembershipCache implements Membership {
         return entered.isEmpty() && left.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Change(neighborhood, entered, left));
-    }
-
-    private void put(NeighborhoodId neighborhood, Place place, CachedSlice next) {
-        var ofPlace = byOffset.computeIfAbsent(place, first -> new ConcurrentSkipListMap<>());
-        ofPlace.put(next.ref().offset(), neighborhood);
-        CachedSlice before = Objects.requireNonNull(slices.get(neighborhood)).put(place, next);
-        if (before != null && before.ref().offset() != next.ref().offset()) {
-            ofPlace.remove(before.ref().offset(), neighborhood);
-        }
-    }
-
-    @Override
-    public Collection<NeighborhoodId> changedAfter(int generation, int partition, long offset) {
-        return byOffset.getOrDefault(new Place(generation, partition), Collections.emptyNavigableMap())
-                .tailMap(offset, /* inclusive= */ false)
-                .values();
     }
 
     private static Set<String> without(Set<String> all, Set<String> some) {

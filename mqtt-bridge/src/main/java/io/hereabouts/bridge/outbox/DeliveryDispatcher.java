@@ -109,11 +109,6 @@ public final class DeliveryDispatcher {
         return position;
     }
 
-    /** Returns whether the deliveries that were written before the edge's start have been dispatched. */
-    public boolean hasReachedStart() {
-        return position.offset() >= startOffset;
-    }
-
     /** Returns the offset of the next delivery that the outbox's session has yet to process. */
     public long offsetOf(Outbox outbox) {
         return outbox.progress.position(position).offset();
@@ -155,8 +150,7 @@ public final class DeliveryDispatcher {
         }
         for (Recipient recipient : recipients) {
             Outbox outbox = outboxes.of(recipient.client());
-            if (outbox == null
-                    || !(acceptsCopy(outbox, recipient, routed) || outbox.progress.repeats(routed, position.edge()))) {
+            if (outbox == null || !acceptsCopy(outbox, recipient, routed)) {
                 continue;
             }
             if (recipient.qos() == 0 && (!isOfThisRun || mayBeIncomplete(outbox, recipient, routed))) {

@@ -58,13 +58,6 @@ public final class Outboxes {
      */
     public record Drop(DropReason reason, int qos, long at) {}
 
-    /** The publications with RETAIN that a restored session gets again. Each value includes the previous one. */
-    public enum Repeated {
-        NONE,
-        WITH_PLACE,
-        ALL
-    }
-
     /** Finds another member of a shared subscription for a message that the chosen member did not get. */
     public interface Reassigner {
         /**
@@ -182,18 +175,6 @@ public final class Outboxes {
         Outbox outbox = byClient.get(recipient.client());
         if (outbox != null) {
             offer(outbox, recipient, ref, message, now);
-        }
-    }
-
-    /**
-     * Makes a restored session get the selected publications with RETAIN that this edge has yet to dispatch, even if
-     * the session has passed them on its previous edge or in its catch-up. Call it when the session searches this
-     * edge's retained messages, which lack those publications.
-     */
-    public void repeatRetained(String client, Repeated selected) {
-        Outbox outbox = byClient.get(client);
-        if (outbox != null && selected.compareTo(outbox.progress.repeated) > 0) {
-            outbox.progress.repeated = selected;
         }
     }
 

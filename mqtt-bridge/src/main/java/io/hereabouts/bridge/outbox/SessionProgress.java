@@ -1,11 +1,9 @@
 package io.hereabouts.bridge.outbox;
 
 import io.hereabouts.bridge.delivery.LogPosition;
-import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.schemas.mqtt.NewPlace;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +58,6 @@ final class SessionProgress {
      */
     long resumedAt;
 
-    /** The publications for which {@link #repeats} can be true. */
-    Outboxes.Repeated repeated = Outboxes.Repeated.NONE;
-
     /**
      * Creates the progress of a session that starts at this offset of the edge's deliveries.
      *
@@ -90,23 +85,6 @@ final class SessionProgress {
             seen = seen.copy();
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
-    }
-
-    /**
-     * Returns whether the session gets a delivery from the consumer of this edge, although it has passed it already.
-     */
-    boolean repeats(Routed routed, EdgeId here) {
-        Message message = routed.message();
-        boolean isSelected = switch (repeated) {
-            case NONE -> false;
-            case WITH_PLACE -> message.location() != null || message.geofence() != null;
-            case ALL -> true;
-        };
-        return isSelected
-                && (message.publication().getRetain() || NewPlace.in(message.publication()) != null)
-                && seen != null
-                && (seen.covers(routed.delivery())
-                        || (edge.equals(here) && routed.ref().offset() < nextOffset()));
     }
 
     /**

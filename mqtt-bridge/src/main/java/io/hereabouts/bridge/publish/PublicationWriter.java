@@ -7,7 +7,6 @@ import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
-import io.hereabouts.schemas.kafka.RetainedHeader;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.UserHeader;
@@ -141,25 +140,17 @@ public final class PublicationWriter implements Publishing.Sink {
     @Override
     public CompletableFuture<Void> write(
             @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
-        return write(user, qos, key, publication, Framing.encode(publication), isWill, NO_CALLBACK);
+        return write(user, qos, key, Framing.encode(publication), isWill, NO_CALLBACK);
     }
 
     /**
      * Writes an encoded publication like {@link Publishing#write}, and then lets the callback write a second record.
      *
-     * @param publication the encoded {@code message}
      * @return completes when the callback reports success; fails if either record fails
      */
     public CompletableFuture<Void> write(
-            @Nullable String user,
-            int qos,
-            String key,
-            Publication message,
-            byte[] publication,
-            boolean isWill,
-            Callback callback) {
+            @Nullable String user, int qos, String key, byte[] publication, boolean isWill, Callback callback) {
         Headers headers = new RecordHeaders();
-        RetainedHeader.write(headers, message);
         if (isWill) {
             headers.add(WillHeader.create());
         }

@@ -60,11 +60,6 @@ public final class Publishing {
 
         Optional<Publication> retainedMessage(RetainedKey key);
 
-        /** Returns the retained message only if it has a geofence. Called for every publication with RETAIN. */
-        default Optional<Publication> retainedWithGeofence(RetainedKey key) {
-            return retainedMessage(key).filter(message -> message.getGeofence() != null);
-        }
-
         /** Writes and retains a publication, as {@link Publishing#write} describes. */
         CompletableFuture<Void> write(
                 @Nullable String user, int qos, String key, Publication publication, boolean isWill);
@@ -257,13 +252,8 @@ public final class Publishing {
      * @param key the result of {@link PublishRules#keyOf}
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
-        return write(user, qos, key, publication, isMarkedAsWill(publication));
-    }
-
-    private CompletableFuture<Void> write(
-            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
-        var forOldPlace = clearing.forOldPlace(key, publication);
-        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, forOldPlace, isWill));
+        return reservingRetained(
+                user, key, publication, () -> send(user, qos, key, publication, isMarkedAsWill(publication)));
     }
 
     private boolean isMarkedAsWill(Publication publication) {
@@ -276,24 +266,14 @@ public final class Publishing {
 
     /** Writes a will like {@link #write}, and marks its Kafka record with the {@link WillHeader}. */
     public CompletableFuture<Void> writeWill(@Nullable String user, int qos, String key, Publication publication) {
-        return write(user, qos, key, publication, /* isWill= */ true);
+        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, /* isWill= */ true));
     }
 
     private CompletableFuture<Void> send(
-            @Nullable String user,
-            int qos,
-            String key,
-            Publication publication,
-            Optional<Publication> forOldPlace,
-            boolean isWill) {
-        CompletableFuture<Void> stored = publication.getRetain()
+            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
+        return publication.getRetain()
                 ? retained.write(user, qos, key, clearing.addressedLikeCleared(key, publication), isWill)
                 : writer.write(user, qos, key, publication, isWill);
-        if (forOldPlace.isEmpty() || stored.isCompletedExceptionally()) {
-            return stored;
-        }
-        CompletableFuture<Void> told = writer.write(user, qos, key, forOldPlace.get(), isWill);
-        return stored.thenCompose(done -> told);
     }
 
     /**
@@ -310,7 +290,6 @@ public final class Publishing {
             String key,
             Publication publication,
             List<RetainedKey> replaced) {
-        var forOldPlace = clearing.forOldPlace(key, publication);
         Supplier<CompletableFuture<Void>> write = () -> session.accept(
                 packetId,
                 checksum,
@@ -329,7 +308,6 @@ public final class Publishing {
                                         : Publication.newBuilder(publication)
                                                 .setPublicationId(id)
                                                 .build(),
-                                forOldPlace,
                                 isMarkedAsWill(publication))));
         int bytes = DecodedSize.of(publication, Framing.encode(publication).length) + WAITING_BYTES;
         if (!session.hasMemoryFor(packetId) || !unstoredQos2.tryAdd(user, bytes)) {

@@ -112,10 +112,9 @@ final class Retained extends RetainedMessage {
     @Override
     public Message message() {
         try {
-            // The publication is not validated again. Reusing the parsed geofence cuts a subscriber's jump among 500
-            // large areas from 0.6 ms to 0.2 ms.
+            // Reusing the parsed geofence cuts a subscriber's jump among 500 large areas from 0.6 ms to 0.2 ms.
             Area parsed = parsedGeofence();
-            return parsed == null && hasGeofence()
+            return parsed == null
                     ? Message.of(key().entity(), publication(), 0)
                     : new Message(key().entity(), publication(), 0, location(), parsed);
         } catch (UndecodableException e) {

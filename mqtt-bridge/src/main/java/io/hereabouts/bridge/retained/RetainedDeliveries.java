@@ -1,211 +1,270 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.DeliveryInterceptor;
-import io.hereabouts.bridge.delivery.FanOut;
+import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
-import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.outbox.Outboxes;
-import io.hereabouts.bridge.runtime.ClientTable;
-import io.hereabouts.bridge.runtime.CpuQuotas;
-import io.hereabouts.bridge.runtime.EdgeLoop;
-import io.hereabouts.bridge.subscription.Interests;
-import io.hereabouts.bridge.subscription.MoveListener;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
-import io.hereabouts.model.geofence.Location;
-import io.hereabouts.model.geofence.Region;
-import io.hereabouts.model.index.Matches;
-import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
-import io.hereabouts.schemas.kafka.RetainedHeader;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained messages of an ordinary edge, without their I/O. Each delivery changes the {@link RetainedView} here,
- * before the dispatcher passes it to the subscribers. Confined to the edge loop.
+ * Merges the retained messages of a subscription with its live messages. No message arrives twice, or after a newer
+ * message with the same topic name and entity.
+ *
+ * <p>A new subscription first receives a snapshot of the matching retained messages, and skips the live messages that
+ * are older than the snapshot. Later it receives each {@link RetainedCandidate} that has not reached it live.
+ *
+ * <p>Performs no I/O. Times are milliseconds since 1970. Confined to the edge loop.
  */
-final class RetainedDeliveries implements RetainedSource, DeliveryInterceptor {
-    private final EdgeId edge;
-    private final RetainedView<RetainedMessage> view = new RetainedView<>();
-    private final RetainedTable table;
-    private final Predicate<SourcePosition> wasRoutedAtStart;
-    private final SubscriptionTable subscriptions;
-    private final ClientTable clients;
-    private final RetainedSenders senders;
-    private final RetainedOrder order;
-    private final RetainedNeighborhoods neighborhoods;
-    private final RetainedSubscribes subscribes;
-    private final RetainedMoves moves;
+final class RetainedDeliveries {
+
+    private static final int NEVER = 2;
 
     /**
-     * What the edge knows of the past when it starts.
-     *
-     * @param delivered the publications whose deliveries precede the edge's checkpoint
-     * @param wasRouted tests whether the routers had committed a publication before the edge opened its deliveries
+     * The longest time for which a subscription skips live messages that are older than its snapshot. Without this
+     * limit, a wrong position in the Kafka topic {@code retained} could suppress its messages for good.
      */
-    record Start(Watermarks delivered, Predicate<SourcePosition> wasRouted) {}
+    private static final long MAX_SKIP_MILLIS = 60_000;
 
-    /** @param searcher runs the searches that would take too long for the edge loop */
+    /**
+     * The live messages that a subscription skips, because they are older than its snapshot of retained messages. All
+     * of them were published before the SUBACK.
+     *
+     * @param upTo the highest skipped offset in each partition of {@code publications}
+     * @param until when the skipping ends, in milliseconds since 1970
+     */
+    private record Skipped(Watermarks upTo, long until) {
+        static final Skipped NONE = new Skipped(new Watermarks(), 0);
+
+        boolean contains(SourcePosition position, long now) {
+            return now < until && upTo.covers(position.generation(), position.partition(), position.offset());
+        }
+    }
+
+    /**
+     * The state at the moment when a subscription began to receive deliveries.
+     *
+     * @param request null if the subscription has not asked for retained messages
+     * @param liveCount the number of live messages that the edge had recorded by then
+     */
+    private record Start(@Nullable RetainedRequest request, long liveCount, Skipped skipped) {
+        static final Start RESTORED = new Start(null, 0, Skipped.NONE);
+
+        long searchNumber() {
+            return request == null ? 0 : request.searchNumber;
+        }
+    }
+
+    private final SubscriptionTable subscriptions;
+    private final RetainedTable table;
+    private final Outboxes outboxes;
+    private final Executor loop;
+    private final RetainedSenders senders;
+    private final InstantSource clock;
+    private final Consumer<RetainedLookup> reader;
+    private final LastDeliveredPositions live = new LastDeliveredPositions();
+    private final Map<Subscription.Key, Start> starts = new HashMap<>();
+
+    /**
+     * The live messages that are older than the latest snapshot of retained messages. No subscription skips any other
+     * live message, so other deliveries need no test for each subscription.
+     */
+    private Skipped lastSkipped = Skipped.NONE;
+
+    private long liveCount;
+
+    /**
+     * @param reader receives the lookup of each SUBSCRIBE, and completes it with the matching retained messages, on any
+     *     thread
+     */
     RetainedDeliveries(
-            RetainedTable table,
-            RetainedKafka kafka,
-            Start start,
-            Interests interests,
             SubscriptionTable subscriptions,
-            ClientTable clients,
+            RetainedTable table,
             Outboxes outboxes,
-            FanOut fanOut,
-            CpuQuotas cpu,
+            RetainedSenders senders,
             Executor loop,
-            Executor searcher,
             InstantSource clock,
-            InstantSource monotonic) {
-        this.edge = interests.edge();
-        this.table = table;
-        this.wasRoutedAtStart = start.wasRouted();
+            Consumer<RetainedLookup> reader) {
         this.subscriptions = subscriptions;
-        this.clients = clients;
-        var copies = new RecentCopies(clients, Routed::position, monotonic);
-        this.senders = new RetainedSenders(subscriptions, outboxes, fanOut, copies, loop, clock, this::find);
-        this.order = new RetainedOrder(view, kafka, start.delivered(), monotonic, loop, this::sendUndelivered);
-        this.neighborhoods = new RetainedNeighborhoods(view, kafka, interests, subscriptions, senders, loop);
-        this.subscribes = new RetainedSubscribes(
-                view, order, kafka, neighborhoods, senders, subscriptions, clients, loop, searcher, monotonic);
-        this.moves = new RetainedMoves(view.byPlace(), subscriptions, clients, senders, cpu, loop, searcher);
+        this.table = table;
+        this.outboxes = outboxes;
+        this.loop = loop;
+        this.clock = clock;
+        this.reader = reader;
+        this.senders = senders;
     }
 
-    private CompletableFuture<List<RetainedMessage>> find(
-            Subscription subscription, @Nullable List<RetainedKey> among) {
-        return subscribes.find(subscription, among);
-    }
-
-    RetainedView<RetainedMessage> view() {
-        return view;
-    }
-
-    List<DeliveryInterceptor> interceptors() {
-        return List.of(this, senders.copies());
-    }
-
-    /** Handles a record of the Kafka topic {@code retained} while the edge starts. */
-    void loaded(RetainedOrder.Stored stored) {
-        order.stored(stored, wasRoutedAtStart.test(stored.position()));
-    }
-
-    /** Handles a record of the Kafka topic {@code retained} after the start. */
-    void stored(RetainedOrder.Stored stored) {
-        order.stored(stored, /* isRouted= */ false);
-    }
-
-    void membersChanged(MembershipCache.Change change) {
-        neighborhoods.changed(change);
-    }
-
-    /** Must be called at each {@link EdgeLoop#TICK}. */
-    void tick() {
-        order.tick();
-        subscribes.tick();
-        moves.searchWaiting();
-        senders.flush();
-    }
-
-    /** Must be called at each {@link EdgeLoop#SWEEP}. */
-    void sweep() {
-        neighborhoods.sweep();
-    }
-
-    @Override
-    public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
-        return subscribes.lookUp(granted);
-    }
-
-    @Override
-    public void restored(String client) {
-        subscriptions.ofClient(client).forEach(neighborhoods::subscribed);
-        senders.restore(client);
-    }
-
-    @Override
-    public MoveListener moves() {
-        return moves;
-    }
-
-    @Override
-    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
-        return mayBeOwed(routed) ? subscription -> !subscribes.isOwed(subscription, routed.position()) : null;
-    }
-
-    private boolean mayBeOwed(Routed routed) {
-        return subscribes.hasEarly()
-                && isRetained(routed)
-                && routed.message().publication().getPayload().hasRemaining();
-    }
-
-    private static boolean isRetained(Routed routed) {
-        return routed.message().publication().getRetain()
-                && routed.delivery().getHandles().contains(RetainedHeader.HANDLE);
-    }
-
-    @Override
-    public List<Long> intercept(Routed routed, List<Long> routedHandles, boolean isLive, long now) {
-        boolean isRetained = isRetained(routed);
-        List<Long> handles = routedHandles;
-        if (isRetained) {
-            handles = new ArrayList<>(routedHandles);
-            handles.remove((Long) RetainedHeader.HANDLE);
-            neighborhoods.startFollowing();
-            neighborhoods.addEntered(routed, handles);
-            if (isLive || !isLoaded(routed)) {
-                order.delivered(routed);
+    /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
+    CompletableFuture<RetainedSource.Matches> lookUp(List<Subscription> granted) {
+        Map<Subscription.Key, RetainedRequest> requests = new LinkedHashMap<>();
+        for (Subscription subscription : granted) {
+            Subscription replaced = subscriptions.get(subscription.key());
+            if (replaced == null) {
+                starts.remove(subscription.key());
+            }
+            if (RetainedSenders.wantsRetained(subscription, replaced)) {
+                requests.put(subscription.key(), new RetainedRequest(subscription, replaced != null));
             }
         }
+        long liveCountAtLookup = liveCount;
+        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender =
+                snapshot -> senders.create(served -> start(requests.remove(served.key()), snapshot, liveCountAtLookup));
+        if (requests.isEmpty()) {
+            return CompletableFuture.completedFuture(sender.apply(RetainedLookup.Snapshot.EMPTY));
+        }
+        var lookup =
+                new RetainedLookup(List.copyOf(requests.values()), /* resumes= */ false, new CompletableFuture<>());
+        // The callback is attached before the RetainedReader gets the lookup. The subscriptions are then in the
+        // SubscriptionTable before the reader passes any late retained message for them to the edge loop.
+        var matches = lookup.result().thenApplyAsync(sender, loop);
+        reader.accept(lookup);
+        return matches;
+    }
+
+    /** Returns the search for subscriptions that are already active, which passes its lookups to the reader. */
+    static RetainedSenders.Search searchThrough(Consumer<RetainedLookup> reader) {
+        return (subscription, among) -> {
+            var request = new RetainedRequest(subscription, /* replaces= */ false, among);
+            var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
+            reader.accept(lookup);
+            return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));
+        };
+    }
+
+    private List<Retained> start(
+            @Nullable RetainedRequest request, RetainedLookup.Snapshot snapshot, long liveCountAtLookup) {
+        if (request == null) {
+            return List.of();
+        }
+        List<Retained> matches = snapshot.matches().getOrDefault(request, List.of());
+        Skipped skipped = startOf(request.subscription).skipped;
+        if (!request.replaces && !matches.isEmpty()) {
+            skipped = new Skipped(snapshot.published(), clock.millis() + MAX_SKIP_MILLIS);
+            lastSkipped = skipped;
+        }
+        starts.put(request.subscription.key(), new Start(request, liveCount, skipped));
+        if (!request.replaces || liveCount == liveCountAtLookup) {
+            return matches;
+        }
+        // The client's earlier subscription with the same key kept receiving live messages during the lookup. A
+        // retained message is left out if a newer message has already been delivered that way.
+        long handle = request.subscription.neighborhood().handle();
+        return matches.stream()
+                .filter(retained -> {
+                    SourcePosition last = live.lastPosition(retained.key(), handle, liveCountAtLookup);
+                    return last == null || !retained.position().isBefore(last);
+                })
+                .toList();
+    }
+
+    /**
+     * Returns a test that excludes the subscriptions whose snapshot is newer than the delivery at this position.
+     * Returns null if no subscription skips the delivery. See {@link DeliveryInterceptor#restrict}.
+     */
+    @Nullable
+    Predicate<Subscription> restrict(SourcePosition position, long now) {
+        return lastSkipped.contains(position, now)
+                ? subscription -> !startOf(subscription).skipped.contains(position, now)
+                : null;
+    }
+
+    /** Records a live delivery to the neighborhoods with these handles. */
+    public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
+        // A message without RETAIN is recorded too, because an older retained message must not be sent after it.
+        // The refresh of a feed's item is not, because subscribers do not get it.
+        if (publication.getRetain() || (!table.isEmpty() && !FeedMark.isRepetition(publication))) {
+            live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++liveCount);
+        }
+    }
+
+    /** Records the delivery if it is live. Returns the handles unchanged, as a {@link DeliveryInterceptor} may. */
+    List<Long> intercept(Routed routed, List<Long> handles, boolean isLive) {
         if (isLive) {
-            neighborhoods.delivered(routed.message(), handles, isRetained);
+            live(routed.message().key(), routed.message().publication(), routed.position(), handles);
         }
-        if (mayBeOwed(routed)) {
-            senders.offerToMatching(
-                    new DeliveredRetained(routed), handles, each -> subscribes.isOwed(each, routed.position()));
-        }
-        order.passed(routed.delivery());
         return handles;
     }
 
-    /**
-     * Returns whether the start has loaded a delivery from before the start, or a later message of its key. A record
-     * can be missing only if this edge has crashed before it could write it.
-     */
-    private boolean isLoaded(Routed routed) {
-        RetainedVersion stored = table.version(DeliveredRetained.keyOf(routed.message()));
-        boolean mayLackRecord = stored == null
-                ? routed.message().publication().getEdge().equals(edge.value())
-                        || view.byTopic().get(DeliveredRetained.keyOf(routed.message())) != null
-                : stored.position().isBefore(routed.position());
-        return wasRoutedAtStart.test(routed.position()) && !mayLackRecord;
+    public void left(NeighborhoodId neighborhood, Collection<String> entities) {
+        entities.forEach(entity -> live.left(neighborhood.handle(), entity));
     }
 
-    /** Sends a message that was routed before routers knew this edge. A restored session has it from its old edge. */
-    private void sendUndelivered(RetainedMessage message) {
-        neighborhoods.startFollowing();
-        List<Long> handles = new ArrayList<>(List.of(NeighborhoodId.EVERYWHERE.handle()));
-        neighborhoods.handlesOf(message.key().entity()).forEach(handles::add);
-        Location at = message.location();
-        if (at != null) {
-            long[] regions = new long[Region.MAX_PER_LOCATION];
-            Arrays.stream(regions, 0, Region.handlesAt(at.lon(), at.lat(), regions))
-                    .forEach(handles::add);
+    /** Removes the state of subscriptions that have ended, once they outnumber the current ones. */
+    void sweep() {
+        if (starts.size() > 2 * subscriptions.size()) {
+            starts.keySet().removeIf(key -> subscriptions.get(key) == null);
         }
-        senders.offerToMatching(
-                message, handles, each -> !clients.of(each.client()).isCatchingUp());
+    }
+
+    /**
+     * Sends each candidate (a retained message that subscriptions may have missed) to its subscriptions. Skips a
+     * subscription that has received that message, or a newer one, live.
+     */
+    public void deliver(List<RetainedCandidate> all) {
+        all.forEach(this::deliver);
+        outboxes.flush();
+    }
+
+    private void deliver(RetainedCandidate candidate) {
+        Retained retained = candidate.retained();
+        RetainedKey key = retained.key();
+        Set<Subscription> to = new LinkedHashSet<>();
+        for (RetainedRequest request : candidate.requests()) {
+            Subscription requested = request.subscription;
+            Subscription current = subscriptions.get(requested.key());
+            if (current != null
+                    && request.equals(startOf(current).request)
+                    && current.constraint().demandsSame(requested.constraint())) {
+                to.add(current);
+            }
+        }
+        candidate
+                .neighborhoods()
+                .forEach((neighborhood, asOf) -> subscriptions.forEachCandidate(
+                        neighborhood.handle(), key.topic(), retained.location(), subscription -> {
+                            if (subscription.neighborhood().equals(neighborhood)
+                                    && subscription.options().retainHandling() != NEVER
+                                    && startOf(subscription).searchNumber() <= asOf) {
+                                to.add(subscription);
+                            }
+                        }));
+        to.removeIf(subscription -> {
+            Start start = startOf(subscription);
+            SourcePosition last =
+                    live.lastPosition(key, subscription.neighborhood().handle(), start.liveCount);
+            // Positions in different partitions of "publications" have no order. A live message from another partition
+            // may be newer than the retained message, so the retained message is not sent after it.
+            return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, clock.millis());
+        });
+        to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
+        if (to.isEmpty()) {
+            return;
+        }
+        Message message = retained.message();
+        to.forEach(subscription -> senders.offer(subscription, retained, message));
+    }
+
+    private Start startOf(Subscription subscription) {
+        return starts.getOrDefault(subscription.key(), Start.RESTORED);
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An index that finds the retained messages whose topic names match a topic filter. The entries are sorted by topic
  * name. A search skips each range of names that cannot match, so it visits as many names as a search in a tree of topic
- * levels would. Unlike such a tree, the index needs no memory for each level. One thread may change the index,
- * while other threads search it.
+ * levels would. Unlike such a tree, the index needs no memory for each level. One thread may change and search the
+ * index, while other threads use {@link #keys}, {@link #get}, {@link #from} and {@link #stream}.
  */
 public final class RetainedIndex<V> {
 
@@ -30,14 +30,12 @@ public final class RetainedIndex<V> {
 
     private final NavigableMap<RetainedKey, V> sorted = new ConcurrentSkipListMap<>(RetainedKey.ORDER);
 
-    /** Returns the previous value, or null. */
-    public @Nullable V put(RetainedKey key, V value) {
-        return sorted.put(key, value);
+    public void put(RetainedKey key, V value) {
+        sorted.put(key, value);
     }
 
-    /** Returns the removed value, or null. */
-    public @Nullable V remove(RetainedKey key) {
-        return sorted.remove(key);
+    public void remove(RetainedKey key) {
+        sorted.remove(key);
     }
 
     /** Returns a view of the keys, which the caller must not change. */

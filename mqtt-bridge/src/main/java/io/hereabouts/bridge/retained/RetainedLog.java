@@ -51,60 +51,54 @@ final class RetainedLog {
         this.ignored = ignored;
     }
 
-    /** Applies a record to the table. Returns the new state of the record's key, or empty if the record is invalid. */
-    Optional<RetainedOrder.Stored> apply(ConsumerRecord<byte[], byte[]> record) {
-        return apply(record, message -> false);
+    /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
+    Optional<Retained> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
+        return apply(record, feed, message -> false);
     }
 
     /**
      * Applies a record while the edge starts. A message that the backlog takes uses no memory in the table, but still
      * replaces the older message of its key.
      */
-    Optional<RetainedOrder.Stored> load(ConsumerRecord<byte[], byte[]> record, ExpiredBacklog backlog) {
-        return apply(record, backlog::takes);
+    void load(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, ExpiredBacklog backlog) {
+        var _ = apply(record, feed, backlog::takes);
     }
 
-    private Optional<RetainedOrder.Stored> apply(ConsumerRecord<byte[], byte[]> record, Predicate<Retained> isSkipped) {
+    private Optional<Retained> apply(
+            ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
-            RetainedVersion version = RetainedVersion.of(record);
-            Change change = apply(key, version, record, isSkipped);
+            Change change = apply(key, record, feed, isSkipped);
             if (change == Change.OLDER) {
                 outOfOrder.put(key, new Rewrite(Objects.requireNonNull(table.version(key)), Long.MIN_VALUE));
             } else {
                 outOfOrder.remove(key);
             }
-            SourcePosition position =
-                    Objects.requireNonNullElse(table.version(key), version).position();
-            return Optional.of(new RetainedOrder.Stored(key, position, table.get(key)));
+            return change == Change.APPLIED ? Optional.ofNullable(table.get(key)) : Optional.empty();
         } catch (UndecodableException e) {
-            onUndecodable(record, e);
+            ignored.accept("undecodable");
+            LOG.warn(
+                    "Skipping the retained publication in {}-{} at offset {}: {}",
+                    record.topic(),
+                    record.partition(),
+                    record.offset(),
+                    e.getMessage());
             return Optional.empty();
         }
     }
 
-    private void onUndecodable(ConsumerRecord<byte[], byte[]> record, UndecodableException cause) {
-        ignored.accept("undecodable");
-        LOG.warn(
-                "Skipping the retained publication in {}-{} at offset {}: {}",
-                record.topic(),
-                record.partition(),
-                record.offset(),
-                cause.getMessage());
-    }
-
     private Change apply(
-            RetainedKey key,
-            RetainedVersion version,
-            ConsumerRecord<byte[], byte[]> record,
-            Predicate<Retained> isSkipped)
+            RetainedKey key, ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped)
             throws UndecodableException {
+        RetainedVersion version = RetainedVersion.of(record);
         boolean isUnknown = version.position().equals(SourcePosition.UNKNOWN);
         if (record.value() == null && isUnknown) {
+            feed.forgotten(key);
             table.forget(key);
             return Change.APPLIED;
         }
         if (record.value() == null) {
+            feed.cleared(key, version);
             return table.clear(key, version);
         }
         if (isUnknown) {
@@ -115,9 +109,10 @@ final class RetainedLog {
             next = Retained.of(key, version, record);
         } catch (UnknownSchemaException e) {
             // The message that the record has replaced is outdated, and its expiry would delete the record in Kafka.
+            feed.forgotten(key);
             table.forget(key);
-            onUndecodable(record, e);
-            return Change.SAME;
+            outOfOrder.remove(key);
+            throw e;
         }
         if (isSkipped.test(next)) {
             return table.clear(key, version);
@@ -125,10 +120,15 @@ final class RetainedLog {
         if (next.isFromSource() && table.exceedsLimitOfSources(next)) {
             // The key gets no tombstone, because a rewrite would then delete the message in Kafka.
             onFull(key);
+            feed.forgotten(key);
             table.forget(key);
             return Change.SAME;
         }
-        return table.put(next);
+        Change change = table.put(next);
+        if (change == Change.APPLIED) {
+            feed.changed(next);
+        }
+        return change;
     }
 
     private void onFull(RetainedKey key) {

@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.retained.MoveQueue.Trail;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
@@ -72,7 +71,7 @@ public final class RetainedMoves implements MoveListener {
     private record Pending(Move move, Trail trail) {}
 
     /** The messages that a search has found for the trail of a subscription. */
-    private record Found(Move move, Trail trail, List<RetainedMessage> messages) {}
+    private record Found(Subscription subscription, Trail trail, List<RetainedMessage> messages) {}
 
     private record Account(String client, @Nullable String user) {}
 
@@ -80,7 +79,7 @@ public final class RetainedMoves implements MoveListener {
     private final SubscriptionTable subscriptions;
     private final ClientTable clients;
     private final RetainedSenders senders;
-
+    private final LiveVersions versions;
     private final CpuQuotas cpu;
     private final Executor loop;
     private final Executor searcher;
@@ -98,6 +97,7 @@ public final class RetainedMoves implements MoveListener {
             SubscriptionTable subscriptions,
             ClientTable clients,
             RetainedSenders senders,
+            LiveVersions versions,
             CpuQuotas cpu,
             Executor loop,
             Executor searcher) {
@@ -105,7 +105,7 @@ public final class RetainedMoves implements MoveListener {
         this.subscriptions = subscriptions;
         this.clients = clients;
         this.senders = senders;
-
+        this.versions = versions;
         this.cpu = cpu;
         this.loop = loop;
         this.searcher = searcher;
@@ -117,19 +117,15 @@ public final class RetainedMoves implements MoveListener {
             RetainedPlaces places,
             SubscriptionTable subscriptions,
             ClientTable clients,
-            RetainedSenders senders) {
-        EdgeLoop loop = lifecycle.loop();
-        var moves =
-                new RetainedMoves(places, subscriptions, clients, senders, new CpuQuotas(), loop, searcher(lifecycle));
-        loop.every(EdgeLoop.TICK, moves::searchWaiting);
-        return moves;
-    }
-
-    /** Creates the thread for the searches that would take too long for the edge loop. It ends with the edge. */
-    static Executor searcher(EdgeLifecycle lifecycle) {
+            RetainedSenders senders,
+            LiveVersions versions) {
         ExecutorService searcher = Executors.newSingleThreadExecutor(DaemonThreads.named("hereabouts-retained-search"));
         lifecycle.onClose(searcher::shutdownNow);
-        return searcher;
+        EdgeLoop loop = lifecycle.loop();
+        var moves =
+                new RetainedMoves(places, subscriptions, clients, senders, versions, new CpuQuotas(), loop, searcher);
+        loop.every(EdgeLoop.TICK, moves::searchWaiting);
+        return moves;
     }
 
     @Override
@@ -151,15 +147,14 @@ public final class RetainedMoves implements MoveListener {
 
     /** Returns whether the search has queued a message at once. */
     private boolean searchAfterMove(String client, @Nullable Location from, Location to, long copiesAtMove) {
-        senders.repeatRetained(client, Outboxes.Repeated.WITH_PLACE);
-        if (places.isEmpty() && !clients.of(client).isCatchingUp()) {
+        versions.subscriberMoved();
+        if (places.isEmpty()) {
             return false;
         }
         boolean isJitter = isJitter(from, to);
         for (Subscription each : subscriptions.ofClient(client)) {
-            var trail = new Trail(
-                    each.constraint(), List.of(placeOf(each, from)), placeOf(each, to), copiesAtMove, isJitter);
-            add(each, trail, /* isAssumed= */ false);
+            var trail = new Trail(List.of(placeOf(each, from)), copiesAtMove, isJitter);
+            queueOf(client).add(each.key(), trail, /* isAssumed= */ false);
         }
         long copies = senders.copies().count();
         search(client, NANOS_PER_MOVE);
@@ -172,34 +167,16 @@ public final class RetainedMoves implements MoveListener {
         boolean isJitter = from instanceof Circle before
                 && subscriptions.geofenceOf(follower) instanceof Circle after
                 && isJitter(before.center(), after.center());
-        Location location = subscriptions.locations().of(client);
-        var origins = List.of(new Move.Place(location, from));
-        var trail = new Trail(
-                follower.constraint(),
-                origins,
-                placeOf(follower, location),
-                senders.copies().count(),
-                isJitter);
+        var origin = new Move.Place(subscriptions.locations().of(client), from);
+        var trail = new Trail(List.of(origin), senders.copies().count(), isJitter);
         var _ = routed.whenComplete((done, failure) -> {
-            senders.repeatRetained(client, Outboxes.Repeated.WITH_PLACE);
+            versions.subscriberMoved();
             if (!places.isEmpty()) {
                 boolean isAssumed = from == null && clients.of(client).isCatchingUp();
-                add(follower, trail, isAssumed);
+                queueOf(client).add(follower.key(), trail, isAssumed);
                 search(client, NANOS_PER_MOVE);
             }
         });
-    }
-
-    /**
-     * The move of a session that is catching up is searched again afterwards. Until its interests are active here, a
-     * new message reaches it only from its old edge's deliveries, which it may have read before the move.
-     */
-    private void add(Subscription subscription, Trail trail, boolean isAssumed) {
-        MoveQueue queue = queueOf(subscription.client());
-        queue.add(subscription.key(), trail, isAssumed);
-        if (!isAssumed && clients.of(subscription.client()).isCatchingUp()) {
-            queue.add(subscription.key(), trail, /* isAssumed= */ true);
-        }
     }
 
     private static boolean isJitter(@Nullable Location from, Location to) {
@@ -223,19 +200,11 @@ public final class RetainedMoves implements MoveListener {
     }
 
     private void assumeMoves(String client, Predicate<Subscription> mayHaveMoved) {
-        for (Subscription each : subscriptions.ofClient(client)) {
-            if (mayHaveMoved.test(each)) {
-                senders.repeatRetained(client, Outboxes.Repeated.WITH_PLACE);
-                if (!places.isEmpty()) {
-                    var trail = new Trail(
-                            each.constraint(),
-                            List.of(NOWHERE),
-                            /* destination= */ null,
-                            senders.copies().count(),
-                            /* isJitter= */ false);
-                    queueOf(client).add(each.key(), trail, /* isAssumed= */ true);
-                }
-            }
+        if (!places.isEmpty()) {
+            var trail = new Trail(List.of(NOWHERE), senders.copies().count(), /* isJitter= */ false);
+            subscriptions.ofClient(client).stream()
+                    .filter(mayHaveMoved)
+                    .forEach(each -> queueOf(client).add(each.key(), trail, /* isAssumed= */ true));
         }
     }
 
@@ -287,20 +256,13 @@ public final class RetainedMoves implements MoveListener {
         return quota;
     }
 
-    private List<Pending> movesOf(String client, Map<Subscription.Key, List<Trail>> trails) {
+    private List<Pending> movesOf(String client, Map<Subscription.Key, Trail> trails) {
         Location location = subscriptions.locations().of(client);
         List<Pending> moves = new ArrayList<>();
-        trails.forEach((key, ofSubscription) -> {
+        trails.forEach((key, trail) -> {
             Subscription subscription = subscriptions.get(key);
-            if (subscription == null || !Move.concerns(subscription)) {
-                return;
-            }
-            for (Trail trail : ofSubscription) {
-                Move.Place passed = trail.destination();
-                Move.Place destination = passed != null && trail.constraint().demandsSame(subscription.constraint())
-                        ? passed
-                        : placeOf(subscription, location);
-                moves.add(new Pending(new Move(subscription, trail.origins(), destination), trail));
+            if (subscription != null && Move.concerns(subscription)) {
+                moves.add(new Pending(new Move(subscription, trail.origins(), placeOf(subscription, location)), trail));
             }
         });
         return moves;
@@ -311,8 +273,8 @@ public final class RetainedMoves implements MoveListener {
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(steps, "the search takes too much work");
         List<Found> found = new ArrayList<>();
         try {
-            moves.forEach(each -> found.add(
-                    new Found(each.move(), each.trail(), each.move().search(places, messagesPerMove, budget))));
+            moves.forEach(each -> found.add(new Found(
+                    each.move().subscription(), each.trail(), each.move().search(places, messagesPerMove, budget))));
         } catch (TooComplexException e) {
             return Optional.empty();
         }
@@ -325,13 +287,13 @@ public final class RetainedMoves implements MoveListener {
      * does not get those that it has been given before, unless such a copy may have been dropped.
      */
     private CompletableFuture<Void> send(Found found) {
-        String client = found.move().subscription().client();
+        String client = found.subscription().client();
         boolean isJitter = found.trail().isJitter() && !senders.hasDroppedRecently(client);
         long since = found.trail().copies();
         return senders.sendFound(
-                found.move(),
+                found.subscription(),
                 found.messages(),
-                (subscription, message) -> places.isCurrent(message)
+                (subscription, message) -> versions.isNewest(message)
                         && senders.copies()
                                 .atLeast(subscription, message.key(), message.position())
                                 .filter(given -> given.number() > since

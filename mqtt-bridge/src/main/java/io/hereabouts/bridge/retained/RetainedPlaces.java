@@ -75,10 +75,10 @@ public final class RetainedPlaces {
         return byKey.isEmpty();
     }
 
-    /** Returns false if the message has been replaced or cleared. */
-    boolean isCurrent(RetainedMessage message) {
-        Entry entry = byKey.get(message.key());
-        return entry != null && entry.message().position().equals(message.position());
+    @Nullable
+    RetainedMessage get(RetainedKey key) {
+        Entry entry = byKey.get(key);
+        return entry == null ? null : entry.message();
     }
 
     /**

@@ -3,26 +3,32 @@ package io.hereabouts.bridge.retained;
 import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
 
 import io.hereabouts.bridge.config.EdgeConfig;
-import io.hereabouts.bridge.neighborhood.Membership;
 import io.hereabouts.bridge.neighborhood.MembershipCache;
 import io.hereabouts.bridge.runtime.EdgeLifecycle;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
+import io.hereabouts.schemas.geometry.GeofenceCodec;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -31,19 +37,40 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Follows the Kafka topic {@code retained}, and the members of selected neighborhoods in {@code filters}, on its own
- * thread. It keeps the {@link RetainedTable} up to date, and passes each change to the edge loop.
+ * Follows the Kafka topic {@code retained} on its own thread, and searches the retained messages for new subscriptions.
+ * As soon as any message is retained, the reader also follows the members of this edge's neighborhoods in the Kafka
+ * topic {@code filters}. {@link RetainedLookups} decides when a search may run.
  */
 final class RetainedReader {
-    private static final int END_OFFSETS_MILLIS = 3_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedReader.class);
+
+    /**
+     * The longest time that a SUBSCRIBE waits for the search of its retained messages. After this time the subscription
+     * starts without them, so they may arrive after live messages.
+     */
+    private static final long LOOKUP_MILLIS = 3_000;
+
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
+    private static final int TRUNCATION_CHECK_MILLIS = 1_000;
     private static final long RECENT_SLICE_BYTES = 16L << 20;
 
-    /** @param prepare runs on the reader's thread before the end offsets are fetched, possibly more than once */
-    private record Request(Runnable prepare, CompletableFuture<Void> done) {}
+    /**
+     * The margin that is added to {@code edge.publish-timeout} to get the grace period: the longest expected delay
+     * between a publication and its record in the Kafka topic {@code retained}.
+     */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /**
+     * The maximum number of retained messages that one task of the edge loop sends to existing subscriptions, so that
+     * other tasks can run in between.
+     */
+    private static final int BATCH = 200;
 
     private final EdgeLifecycle lifecycle;
     private final EdgeConfig config;
@@ -52,202 +79,281 @@ final class RetainedReader {
     private final TopicReader reader;
     private final RetainedTable table;
     private final RetainedWriter writer;
+    private final Supplier<Generations> generations;
     private final MembershipCache members;
     private final RetainedLog log;
+    private final RetainedFeed feed;
+    private final RetainedLookups lookups;
     private final List<TopicPartition> partitions;
+    private long candidatesAt;
 
-    // The two kinds of request wait separately, so that a SUBSCRIBE without a neighborhood never waits for members.
-    private final EndOffsets ofRetained;
-    private final EndOffsets ofMembers;
-
-    /** True while the reader's thread is in a poll that a new request should abort with a wake-up. */
+    /**
+     * True while the reader's thread is in a poll that {@link #submit} should abort with a wake-up. It stays false
+     * while earlier lookups wait for the end of the Kafka topic {@code retained}, because a new lookup then has to wait
+     * anyway.
+     */
     private final AtomicBoolean idle = new AtomicBoolean();
 
-    private CompletableFuture<?> lastBatch = CompletableFuture.completedFuture(null);
-
-    RetainedReader(
+    private RetainedReader(
             EdgeLifecycle lifecycle,
             EdgeConfig config,
+            EdgeLoop loop,
             EdgeMetrics metrics,
             Admin admin,
+            TopicReader reader,
             RetainedTable table,
             RetainedWriter writer,
             Supplier<Generations> generations) {
         this.lifecycle = lifecycle;
         this.config = config;
-        this.loop = lifecycle.loop();
+        this.loop = loop;
         this.admin = admin;
-        this.reader = lifecycle.own(TopicReader.open(
-                TopicReader.longPolling(config.kafka().committedConsumer(config.clientId("retained")))));
+        this.reader = reader;
         this.table = table;
         this.writer = writer;
+        this.generations = generations;
         this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, metrics::ignored);
+        long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
+        this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
+        this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);
         this.partitions = reader.partitionsOf(config.topics().retained());
-        this.ofRetained = new EndOffsets(() -> partitions);
-        this.ofMembers = new EndOffsets(() -> reader.consumer().assignment());
     }
 
     /**
-     * Blocks until the Kafka topic {@code retained} has been read to its end.
+     * Creates a reader, and blocks until it has read the Kafka topic {@code retained} to its end.
      *
      * @param backlog takes the messages that have already expired, which are not loaded
      */
-    void load(ExpiredBacklog backlog, Consumer<RetainedOrder.Stored> each) {
-        reader.assign(partitions);
+    static RetainedReader load(
+            EdgeLifecycle lifecycle,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            Admin admin,
+            RetainedTable table,
+            RetainedWriter writer,
+            Supplier<Generations> generations,
+            ExpiredBacklog backlog) {
+        TopicReader reader = lifecycle.own(TopicReader.open(
+                TopicReader.longPolling(config.kafka().committedConsumer(config.clientId("retained")))));
+        RetainedReader loaded =
+                new RetainedReader(lifecycle, config, loop, metrics, admin, reader, table, writer, generations);
+        reader.assign(loaded.partitions);
         // Until compaction, a partition also has the messages that were cleared later. Partitions are read one by one,
         // because the table could otherwise hold the most that each partition has ever held, all at the same time.
         try (TopicReader loader = TopicReader.withoutWaiting(config.kafka(), config.clientId("retained-load"))) {
-            for (TopicPartition partition : partitions) {
-                loader.assign(List.of(partition))
-                        .readToEnd(record -> log.load(record, backlog).ifPresent(each));
+            for (TopicPartition partition : loaded.partitions) {
+                loader.assign(List.of(partition)).readToEnd(record -> loaded.log.load(record, loaded.feed, backlog));
                 reader.seek(partition, loader.position(partition));
             }
         }
-    }
-
-    /** Starts the reader's thread as soon as the broker listens. */
-    void start(RetainedDeliveries deliveries) {
-        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(deliveries)));
-    }
-
-    Membership members() {
-        return members;
-    }
-
-    /** Completes on the edge loop when that has got all records that {@code retained} has now. Thread-safe. */
-    CompletableFuture<Void> whenCaughtUp() {
-        return ofRetained.submit(() -> {});
+        return loaded;
     }
 
     /**
-     * Changes the followed neighborhoods on the reader's thread. Completes on the edge loop when their members are as
-     * new as {@code filters} is now. Thread-safe.
+     * Starts the reader's thread as soon as the broker listens.
+     *
+     * @param deliveries receives the candidates that are ready to be sent; called on the edge loop
+     * @param versions likewise receives the candidates for subscribers that have moved
      */
-    CompletableFuture<Void> changeMembers(Consumer<MembershipCache> change) {
-        return ofMembers.submit(() -> change.accept(members));
+    void start(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions) {
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, versions)));
     }
 
     /**
-     * Runs one iteration of the reader's loop. A request can abort any call of the Kafka consumer with a wake-up, so
-     * each step must leave a state from which the next iteration can continue.
+     * Queues a lookup of retained messages for the reader's thread. If that thread has not completed the lookup of a
+     * SUBSCRIBE within 3 s, the lookup completes without matches. Thread-safe.
      */
-    private void poll(RetainedDeliveries deliveries) throws InterruptedException {
+    void submit(RetainedLookup lookup) {
+        if (!lookup.resumes()) {
+            var _ = lookup.result()
+                    .completeOnTimeout(RetainedLookup.Snapshot.EMPTY, LOOKUP_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        lookups.submit(lookup);
+        if (idle.getAndSet(false)) {
+            // The tasks that are already queued may submit lookups too, which then share one request to Kafka.
+            loop.execute(() -> reader.consumer().wakeup());
+        }
+    }
+
+    /** Returns a future that completes when the table has all records that Kafka has now. Thread-safe. */
+    CompletableFuture<?> whenCaughtUp() {
+        var lookup = new RetainedLookup(List.of(), /* resumes= */ true, new CompletableFuture<>());
+        submit(lookup);
+        return lookup.result();
+    }
+
+    /**
+     * Sets the neighborhoods whose members the reader follows. When an entity enters one of them, the entity's retained
+     * messages are sent to the subscriptions of that neighborhood. Thread-safe.
+     */
+    void follow(Set<NeighborhoodId> neighborhoods) {
+        lookups.follow(neighborhoods);
+    }
+
+    /**
+     * Runs one iteration of the reader's loop. {@link #submit} can abort any call of the Kafka consumer with a wake-up,
+     * so each step must leave a state from which the next iteration can continue.
+     */
+    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions)
+            throws InterruptedException {
+        Predicate<Retained> routed = retained ->
+                watermark.isReached(retained.position(), retained.key().entity()) || feed.isTruncated(retained);
         if (!table.isEmpty()) {
             // Long polls are turned off, because loading the members of neighborhoods assigns partitions of "filters"
             // and seeks in them. These calls would wait until Kafka answers the pending fetch.
             reader.stopLongPolling();
         }
         members.followGenerations();
-        ofRetained.advance();
-        ofMembers.advance();
-        List<Runnable> batch = new ArrayList<>();
-        try {
-            for (ConsumerRecord<byte[], byte[]> record : nextRecords()) {
-                if (record.topic().equals(config.topics().retained())) {
-                    log.apply(record).ifPresent(stored -> batch.add(() -> deliveries.stored(stored)));
-                } else {
-                    members.apply(record).ifPresent(change -> batch.add(() -> deliveries.membersChanged(change)));
-                }
+        lookups.advance(routed);
+        long now = MONOTONIC.millis();
+        feed.tick(now);
+        if (feed.isWaiting() && now >= candidatesAt) {
+            candidatesAt = now + WAITING.toMillis() / 2;
+            watermark.refresh(generations.get());
+            for (SourcePosition end : publicationEnds()) {
+                feed.endsAt(end);
+                watermark.endsAt(end);
             }
-        } finally {
-            submit(batch);
+            inBatches(feed.due(routed), loop, deliveries::deliver);
+            inBatches(
+                    feed.dueForMoves(routed), loop, due -> due.forEach(each -> versions.sendIfMissed(each.retained())));
         }
+        nextRecords().forEach(record -> apply(record, deliveries, versions));
         log.rewrite(writer::rewrite, MONOTONIC.millis());
     }
 
-    /** Waits for the previous batch first, so that a busy edge loop does not fill the heap with batches. */
-    private void submit(List<Runnable> batch) throws InterruptedException {
-        if (batch.isEmpty()) {
-            return;
+    /**
+     * Fetches the ends of the partitions of {@code publications} from which messages were retained, to recognize the
+     * offsets that a log truncation has removed. A partition without a leader is omitted.
+     */
+    private List<SourcePosition> publicationEnds() throws InterruptedException {
+        Generation generation = generations.get().published();
+        String topic = config.topics().at(generation).publications();
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        for (int partition = 0; partition < generation.partitions(); partition++) {
+            if (feed.hasSeen(generation.number(), partition)) {
+                latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
+            }
         }
-        try {
-            lastBatch.get();
-        } catch (ExecutionException e) {
-            // The edge is stopping.
-            return;
+        List<SourcePosition> positions = new ArrayList<>();
+        var ends = admin.listOffsets(latest, new ListOffsetsOptions().timeoutMs(TRUNCATION_CHECK_MILLIS));
+        for (TopicPartition partition : latest.keySet()) {
+            try {
+                long end = ends.partitionResult(partition).get().offset();
+                positions.add(new SourcePosition(generation.number(), partition.partition(), end));
+            } catch (ExecutionException e) {
+                LOG.debug("Failed to fetch the end offset of {}: {}", partition, e.toString());
+            }
         }
-        lastBatch = loop.submit(() -> {
-            batch.forEach(Runnable::run);
-            return batch.size();
-        });
+        return positions;
     }
 
     private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
-        // The field idle is set before the test for new requests. If another thread submits one meanwhile, either this
-        // thread finds the request, or that thread finds idle set and wakes the Kafka consumer.
-        idle.set(ofRetained.waiting.isEmpty());
+        // The field idle is set before the test for new lookups. If another thread calls submit() meanwhile, either
+        // this thread finds the lookup, or that thread finds idle set and wakes the Kafka consumer.
+        idle.set(lookups.acceptsLookups());
         try {
-            if (ofRetained.canBegin() || ofMembers.canBegin()) {
+            if (lookups.acceptsLookups() && lookups.hasSubmitted()) {
                 idle.set(false);
                 return reader.poll(Duration.ZERO);
             }
-            return reader.poll(ofRetained.waiting.isEmpty() && ofMembers.waiting.isEmpty() ? IDLE : WAITING);
+            return reader.poll(lookups.isWaiting() || feed.isWaiting() ? WAITING : IDLE);
         } finally {
             idle.set(false);
         }
     }
 
+    private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries, LiveVersions versions) {
+        if (record.topic().equals(config.topics().retained())) {
+            log.apply(record, feed)
+                    .filter(retained -> retained.hasPlace() && versions.hasRecentMove())
+                    .ifPresent(feed::changedDuringMoves);
+            return;
+        }
+        members.apply(record).ifPresent(change -> {
+            if (!change.left().isEmpty()) {
+                loop.execute(() -> deliveries.left(change.neighborhood(), change.left()));
+            }
+            if (!change.entered().isEmpty()) {
+                var partition = new TopicPartition(record.topic(), record.partition());
+                lookups.entered(
+                        change.neighborhood(), change.entered(), partition, record.offset(), record.timestamp());
+            }
+        });
+    }
+
     /**
-     * The requests that wait until the reader has reached the end of some partitions. They share one request to Kafka.
+     * Passes candidates to the edge loop in short tasks. The edge loop has to parse the geofences of the messages. This
+     * method therefore waits for the edge loop after each {@link GeofenceCodec#MAX_BYTES} of geofence text, so that the
+     * tasks of other clients do not queue behind all the candidates.
      */
-    private final class EndOffsets {
-        private final Supplier<Collection<TopicPartition>> of;
-        private final Queue<Request> submitted = new ConcurrentLinkedQueue<>();
-        private List<Request> waiting = List.of();
-        private Map<TopicPartition, Long> ends = Map.of();
+    static void inBatches(List<RetainedCandidate> due, Executor loop, Consumer<List<RetainedCandidate>> deliver)
+            throws InterruptedException {
+        int from = 0;
+        int characters = 0;
+        for (int to = 1; to <= due.size(); to++) {
+            characters += due.get(to - 1).retained().geofenceCharacters();
+            boolean mustWait = characters >= GeofenceCodec.MAX_BYTES;
+            if (mustWait || to - from == BATCH || to == due.size()) {
+                List<RetainedCandidate> batch = due.subList(from, to);
+                loop.execute(() -> deliver.accept(batch));
+                from = to;
+            }
+            if (mustWait) {
+                CountDownLatch delivered = new CountDownLatch(1);
+                loop.execute(delivered::countDown);
+                delivered.await();
+                characters = 0;
+            }
+        }
+    }
 
-        EndOffsets(Supplier<Collection<TopicPartition>> of) {
-            this.of = of;
+    private final class Kafka implements RetainedLookups.Source {
+        @Override
+        public Map<TopicPartition, Long> retainedEnds() throws InterruptedException {
+            publicationEnds().forEach(feed::endsAt);
+            return ends(partitions);
         }
 
-        CompletableFuture<Void> submit(Runnable prepare) {
-            var request = new Request(prepare, new CompletableFuture<>());
-            submitted.add(request);
-            if (idle.getAndSet(false)) {
-                // The tasks that are already queued may submit requests too.
-                loop.execute(() -> reader.consumer().wakeup());
-            }
-            return request.done();
-        }
-
-        boolean canBegin() {
-            return waiting.isEmpty() && !submitted.isEmpty();
-        }
-
-        void advance() throws InterruptedException {
-            if (canBegin()) {
-                // The requests are listed before the end offsets are fetched, so that the offsets are new enough for
-                // all.
-                List<Request> requests = List.copyOf(submitted);
-                requests.forEach(each -> each.prepare().run());
-                ends = fetchEnds();
-                waiting = requests;
-                requests.forEach(taken -> submitted.remove());
-            }
-            if (!waiting.isEmpty() && reader.hasReached(ends)) {
-                waiting.forEach(each -> loop.execute(() -> each.done().complete(null)));
-                waiting = List.of();
-            }
+        @Override
+        public Map<TopicPartition, Long> allEnds() throws InterruptedException {
+            return ends(reader.consumer().assignment());
         }
 
         /**
          * Uses the admin client, because a request of the consumer would wait until Kafka answers the pending fetch.
          */
-        private Map<TopicPartition, Long> fetchEnds() throws InterruptedException {
+        private Map<TopicPartition, Long> ends(Collection<TopicPartition> of) throws InterruptedException {
             Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-            of.get().forEach(partition -> latest.put(partition, OffsetSpec.latest()));
-            var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs(END_OFFSETS_MILLIS);
+            of.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+            var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs((int) LOOKUP_MILLIS);
             try {
-                Map<TopicPartition, Long> found = new HashMap<>();
+                Map<TopicPartition, Long> ends = new HashMap<>();
                 admin.listOffsets(latest, options)
                         .all()
                         .get()
-                        .forEach((partition, end) -> found.put(partition, end.offset()));
-                return found;
+                        .forEach((partition, end) -> ends.put(partition, end.offset()));
+                return ends;
             } catch (ExecutionException e) {
                 throw new KafkaException("Failed to fetch the end offsets for retained messages: " + e.getCause(), e);
             }
+        }
+
+        @Override
+        public boolean hasReached(Map<TopicPartition, Long> ends) {
+            return reader.hasReached(ends);
+        }
+
+        @Override
+        public void follow(Set<NeighborhoodId> neighborhoods) {
+            members.follow(neighborhoods);
+        }
+
+        @Override
+        public void add(NeighborhoodId neighborhood) {
+            members.add(neighborhood);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.outbox.Placeholder;
+import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.EdgeLoop;
 import io.hereabouts.bridge.subscription.RetainedSource;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
@@ -23,12 +24,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,11 +72,12 @@ public final class RetainedSenders {
     /** @param clock the wall clock, by which messages expire */
     public RetainedSenders(
             SubscriptionTable subscriptions,
+            ClientTable clients,
             Outboxes outboxes,
             FanOut fanOut,
-            RecentCopies copies,
             Executor loop,
             InstantSource clock,
+            InstantSource monotonic,
             Search search) {
         this.subscriptions = subscriptions;
         this.outboxes = outboxes;
@@ -83,7 +85,7 @@ public final class RetainedSenders {
         this.loop = loop;
         this.clock = clock;
         this.search = search;
-        this.copies = copies;
+        this.copies = new RecentCopies(clients, monotonic);
     }
 
     RecentCopies copies() {
@@ -110,11 +112,7 @@ public final class RetainedSenders {
      *     of their positions
      */
     public RetainedSource.Matches create(Function<Subscription, List<? extends RetainedMessage>> matches) {
-        return createOfSnapshots(subscription -> RetainedSnapshot.of(subscription, matches.apply(subscription)));
-    }
-
-    RetainedSource.Matches createOfSnapshots(Function<Subscription, Optional<RetainedSnapshot>> snapshots) {
-        return new Sender(snapshots, notGivenFromNow(), /* place= */ null);
+        return new Sender(matches, notGivenFromNow());
     }
 
     /** Returns a test that fails for the messages which a move sends while a snapshot waits. */
@@ -128,29 +126,27 @@ public final class RetainedSenders {
     /**
      * Sends the messages that a move has found for a subscription. A few are queued at once, and many in batches.
      *
-     * @param found messages that match the topic filter at the move's destination, in the order of their positions
+     * @param found messages that match the topic filter, in the order of their positions
      * @param isMissing tests a message at the moment when it would be queued
      * @return completes on the edge loop when all messages are queued; never if the session ends first
      */
     CompletableFuture<Void> sendFound(
-            Move move, List<RetainedMessage> found, BiPredicate<Subscription, RetainedMessage> isMissing) {
-        if (!move.subscription().neighborhood().hasMembers()) {
-            return send(move, found, isMissing);
+            Subscription subscription,
+            List<RetainedMessage> found,
+            BiPredicate<Subscription, RetainedMessage> isMissing) {
+        if (!subscription.neighborhood().hasMembers()) {
+            return send(subscription, found, isMissing);
         }
-        var ofMembers = search.find(
-                        move.subscription(),
-                        found.stream().map(RetainedMessage::key).toList())
-                .thenApply(all -> all.stream().map(RetainedMessage::key).collect(Collectors.toSet()))
-                .thenApply(keys ->
-                        found.stream().filter(each -> keys.contains(each.key())).toList());
-        return ofMembers.isDone()
-                ? send(move, ofMembers.join(), isMissing)
-                : ofMembers.thenComposeAsync(messages -> send(move, messages, isMissing), loop);
+        return search.find(
+                        subscription, found.stream().map(RetainedMessage::key).toList())
+                .thenComposeAsync(ofMembers -> send(subscription, ofMembers, isMissing), loop);
     }
 
     private CompletableFuture<Void> send(
-            Move move, List<RetainedMessage> messages, BiPredicate<Subscription, RetainedMessage> isMissing) {
-        Subscription current = current(move.subscription());
+            Subscription subscription,
+            List<? extends RetainedMessage> messages,
+            BiPredicate<Subscription, RetainedMessage> isMissing) {
+        Subscription current = current(subscription);
         if (current == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -160,67 +156,40 @@ public final class RetainedSenders {
                                 .mapToLong(each -> each.ref().size())
                                 .sum()
                         > MAX_BYTES_AT_ONCE) {
-            Sender sender = new Sender(same -> RetainedSnapshot.of(same, messages), isMissing, move.destination());
+            Sender sender = new Sender(same -> messages, isMissing);
             sender.served(current);
             return sender.send();
         }
         for (RetainedMessage retained : messages) {
             if (isMissing.test(current, retained)) {
-                offer(current, retained, retained.message(), move.destination());
+                offer(current, retained, retained.message());
             }
         }
         outboxes.flush();
         return CompletableFuture.completedFuture(null);
     }
 
-    /**
-     * Offers a message to the matching subscriptions that want retained messages, have one of these handles, and pass
-     * the test. The caller must {@link #flush} afterwards.
-     */
-    public void offerToMatching(RetainedMessage retained, List<Long> handles, Predicate<Subscription> test) {
+    /** Offers a message to the matching subscriptions that have one of these handles, and pass the test. */
+    void offerToMatching(RetainedMessage retained, Set<Long> handles, Predicate<Subscription> test) {
+        Message message = retained.message();
         List<Subscription> candidates = new ArrayList<>();
-        for (long handle : handles) {
-            subscriptions.forEachCandidate(handle, retained.key().topic(), retained.location(), each -> {
-                if (wantsRetained(each, /* replaced= */ null) && test.test(each)) {
-                    candidates.add(each);
-                }
-            });
-        }
-        if (!candidates.isEmpty()) {
-            Message message = retained.message();
-            candidates.forEach(each -> offer(each, retained, message, /* place= */ null));
-        }
-    }
-
-    void flush() {
+        handles.forEach(handle -> fanOut.forEachCandidate(handle, message, candidates::add));
+        candidates.stream().filter(test).forEach(each -> offer(each, retained, message));
         outboxes.flush();
-    }
-
-    /** See {@link Outboxes#repeatRetained}. */
-    void repeatRetained(String client, Outboxes.Repeated selected) {
-        outboxes.repeatRetained(client, selected);
     }
 
     /**
      * Queues a copy of a retained message, unless it has expired or the subscription excludes it. The caller must have
-     * tested the topic filter and the neighborhood.
-     *
-     * @param place the place at which a move has found the message; null to test the subscriber's current place
+     * tested the topic filter and the neighborhood, and must call {@link Outboxes#flush} afterwards.
      */
-    private void offer(
-            Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place place) {
-        recipientOf(subscription, retained, message, place)
+    public void offer(Subscription subscription, RetainedMessage retained, Message message) {
+        recipientOf(subscription, retained, message)
                 .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, clock.millis()));
     }
 
-    private Optional<Recipient> recipientOf(
-            Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place place) {
-        if (retained.ref().expiresAt() <= clock.millis()) {
-            return Optional.empty();
-        }
-        Optional<Recipient> recipient = place == null
-                ? fanOut.retained(subscription, message)
-                : fanOut.retainedAt(subscription, message, place.around());
+    private Optional<Recipient> recipientOf(Subscription subscription, RetainedMessage retained, Message message) {
+        Optional<Recipient> recipient =
+                retained.ref().expiresAt() > clock.millis() ? fanOut.retained(subscription, message) : Optional.empty();
         if (recipient.isPresent() && Move.canSend(subscription, retained.hasGeofence())) {
             copies.add(subscription, retained.key(), retained.position());
         }
@@ -240,11 +209,10 @@ public final class RetainedSenders {
         if (placeholders.isEmpty()) {
             return;
         }
-        repeatRetained(client, Outboxes.Repeated.ALL);
         Map<String, Subscription> byId = new HashMap<>();
         subscriptions.ofClient(client).forEach(each -> byId.put(RetainedSnapshot.idOf(each), each));
         for (StoredPlaceholder stored : placeholders) {
-            Sender sender = new Sender(null, notGivenFromNow(), /* place= */ null);
+            Sender sender = new Sender(null, notGivenFromNow());
             for (UnsentRetained unsent : stored.getUnsent()) {
                 Subscription subscription = byId.get(unsent.getSubscription());
                 if (subscription != null) {
@@ -271,7 +239,7 @@ public final class RetainedSenders {
          * sender keeps only soft references to the messages.
          */
         @Nullable
-        Function<Subscription, Optional<RetainedSnapshot>> matches;
+        Function<Subscription, List<? extends RetainedMessage>> matches;
 
         @Nullable
         Placeholder placeholder;
@@ -281,23 +249,18 @@ public final class RetainedSenders {
 
         final BiPredicate<Subscription, RetainedMessage> isMissing;
 
-        /** The place at which a move has found the loaded messages; null for other messages. */
-        Move.@Nullable Place foundAt;
-
         Sender(
-                @Nullable Function<Subscription, Optional<RetainedSnapshot>> matches,
-                BiPredicate<Subscription, RetainedMessage> isMissing,
-                Move.@Nullable Place place) {
-            this.foundAt = place;
+                @Nullable Function<Subscription, List<? extends RetainedMessage>> matches,
+                BiPredicate<Subscription, RetainedMessage> isMissing) {
             this.isMissing = isMissing;
             this.matches = matches;
         }
 
         @Override
         public void served(Subscription subscription) {
-            RetainedSnapshot snapshot =
-                    Objects.requireNonNull(matches).apply(subscription).orElse(null);
-            if (snapshot == null) {
+            List<? extends RetainedMessage> messages =
+                    Objects.requireNonNull(matches).apply(subscription);
+            if (messages.isEmpty()) {
                 return;
             }
             if (placeholder == null) {
@@ -305,8 +268,8 @@ public final class RetainedSenders {
             }
             if (placeholder != null
                     && placeholder.reserve(
-                            snapshot.size(), subscription.options().qos())) {
-                snapshots.add(snapshot);
+                            messages.size(), subscription.options().qos())) {
+                snapshots.add(RetainedSnapshot.of(subscription, messages));
                 if (placeholder.connectedAt().isEmpty()) {
                     // A named subscription can change while its client is offline. The list would become outdated.
                     placeholder.unload();
@@ -338,7 +301,6 @@ public final class RetainedSenders {
         @Override
         public void unload() {
             unloads++;
-            foundAt = null;
             snapshots.removeIf(snapshot -> snapshot.toRecord().isEmpty());
             snapshots.forEach(RetainedSnapshot::unload);
         }
@@ -401,13 +363,12 @@ public final class RetainedSenders {
                 RetainedMessage retained = snapshot.poll();
                 if (retained == null || current == null) {
                     snapshots.remove();
-                } else if ((foundAt != null || retained.mayBeIn(subscriptions.areaOf(current)))
-                        && isMissing.test(current, retained)) {
+                } else if (retained.mayBeIn(subscriptions.areaOf(current)) && isMissing.test(current, retained)) {
                     bytes += retained.ref().size();
                     geofenceCharacters += retained.geofenceCharacters();
                     Message message = retained.message();
                     // A message that is newer than the snapshot is already in the session's queue, except at QoS 0.
-                    recipientOf(current, retained, message, foundAt)
+                    recipientOf(current, retained, message)
                             .filter(recipient -> recipient.qos() == 0 || snapshot.covers(retained))
                             .ifPresent(recipient ->
                                     batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));

@@ -37,32 +37,17 @@ final class RetainedSnapshot {
     /** The messages that follow {@link #head}; null while the snapshot is not loaded. */
     private @Nullable Iterator<Reference<RetainedMessage>> rest;
 
-    private int size;
-
     private RetainedSnapshot(Subscription subscription, Watermarks upTo) {
         this.subscription = subscription;
         this.id = idOf(subscription);
         this.upTo = upTo;
     }
 
-    /**
-     * Creates a loaded snapshot of these messages, which must be in {@link RetainedMessage#SENDING_ORDER}. Returns
-     * empty if there are none.
-     */
-    static Optional<RetainedSnapshot> of(Subscription subscription, List<? extends RetainedMessage> messages) {
-        if (messages.isEmpty()) {
-            return Optional.empty();
-        }
+    /** Creates a loaded snapshot of these messages, which must be in {@link RetainedMessage#SENDING_ORDER}. */
+    static RetainedSnapshot of(Subscription subscription, List<? extends RetainedMessage> messages) {
         RetainedSnapshot snapshot = new RetainedSnapshot(subscription, new Watermarks());
         messages.forEach(message -> snapshot.upTo.advance(message.position()));
         snapshot.begin(messages);
-        return Optional.of(snapshot);
-    }
-
-    /** Creates a snapshot that is not loaded, of all matching messages up to these positions. */
-    static RetainedSnapshot upTo(Subscription subscription, Watermarks positions) {
-        RetainedSnapshot snapshot = new RetainedSnapshot(subscription, positions);
-        snapshot.next = SourcePosition.UNKNOWN;
         return snapshot;
     }
 
@@ -82,11 +67,6 @@ final class RetainedSnapshot {
     Optional<UnsentRetained> toRecord() {
         return Optional.ofNullable(next)
                 .map(at -> new UnsentRetained(id, at.generation(), at.partition(), at.offset(), upTo.toList()));
-    }
-
-    /** Returns the number of messages that were loaded last. */
-    int size() {
-        return size;
     }
 
     boolean isLoaded() {
@@ -122,7 +102,8 @@ final class RetainedSnapshot {
 
     /** Returns false if the message was retained after the SUBSCRIBE had found its messages. */
     boolean covers(RetainedMessage message) {
-        return upTo.covers(message.position());
+        SourcePosition at = message.position();
+        return upTo.covers(at.generation(), at.partition(), at.offset());
     }
 
     /** Removes and returns the next message of a loaded snapshot; null if there is none. */
@@ -134,7 +115,6 @@ final class RetainedSnapshot {
     }
 
     private void begin(List<? extends RetainedMessage> messages) {
-        size = messages.size();
         rest = messages.stream().map(RetainedMessage::softReference).toList().iterator();
         advance();
     }

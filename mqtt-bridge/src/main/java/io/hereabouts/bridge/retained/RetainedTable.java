@@ -1,11 +1,16 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.runtime.ops.CacheBounds;
 import io.hereabouts.runtime.ops.SharedBudget;
+import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,9 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the Kafka topic {@code retained}, in memory: the newest message of each topic name and entity, as
- * {@link RetainedVersion} defines it. Publishers and operators use this table, and subscribers the {@link
- * RetainedView}. Confined to the thread of the {@link RetainedReader}, except for the methods that are marked as
+ * The newest retained message of each topic name and entity, in memory. {@link RetainedVersion} defines which message
+ * is the newest. Confined to the thread of the {@link RetainedReader}, except for the methods that are marked as
  * thread-safe.
  */
 final class RetainedTable {
@@ -42,7 +46,8 @@ final class RetainedTable {
     private final SharedBudget memory;
     private final Map<RetainedKey, Retained> all = new ConcurrentHashMap<>();
     private final RetainedIndex<Retained> byTopic = new RetainedIndex<>();
-
+    private final RetainedPlaces byPlace = new RetainedPlaces();
+    private final Map<String, List<RetainedKey>> byEntity = new HashMap<>();
     private final Map<RetainedKey, RetainedVersion> tombstones = Collections.synchronizedMap(new LinkedHashMap<>());
     private long tombstoneBytes;
 
@@ -68,7 +73,10 @@ final class RetainedTable {
             // charge a publisher for a new key.
             Retained before = all.put(key, next);
             byTopic.put(key, next);
-            if (before != null) {
+            byPlace.put(next);
+            if (before == null && Keys.isEntity(key.entity())) {
+                byEntity.computeIfAbsent(key.entity(), e -> new ArrayList<>(1)).add(key);
+            } else if (before != null) {
                 memory.add(before.user(), -Retained.bytes(key, before.weight()));
             }
             memory.add(next.user(), Retained.bytes(key, next.weight()));
@@ -109,7 +117,28 @@ final class RetainedTable {
         return all.values().stream();
     }
 
-    RetainedCatalog catalog(RetainedPlaces byPlace) {
+    public List<Retained> ofEntity(String entity) {
+        List<Retained> ofEntity = new ArrayList<>(1);
+        for (RetainedKey key : byEntity.getOrDefault(entity, List.of())) {
+            Retained retained = all.get(key);
+            if (retained != null) {
+                ofEntity.add(retained);
+            }
+        }
+        return ofEntity;
+    }
+
+    /** Returns a new list of at most {@code limit} messages whose topic names match the filter. */
+    List<Retained> matching(TopicFilter filter, int limit) {
+        return byTopic.matching(filter, limit);
+    }
+
+    /** Returns the spatial index of the messages. Thread-safe. */
+    RetainedPlaces places() {
+        return byPlace;
+    }
+
+    RetainedCatalog catalog() {
         return new RetainedCatalog(byTopic, byPlace);
     }
 
@@ -121,6 +150,14 @@ final class RetainedTable {
     /** Returns the retained message with this key, or null. Thread-safe. */
     public @Nullable Retained get(RetainedKey key) {
         return all.get(key);
+    }
+
+    /** Returns when Kafka appended the oldest message, or {@link Long#MAX_VALUE} if no message is retained. */
+    long oldestAppendTime() {
+        return all.values().stream()
+                .mapToLong(each -> each.ref().appendedAt())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether no message is retained. Thread-safe. */
@@ -190,8 +227,15 @@ final class RetainedTable {
         Retained before = all.remove(key);
         if (before != null) {
             byTopic.remove(key);
-
+            byPlace.remove(key);
             memory.add(before.user(), -Retained.bytes(key, before.weight()));
+            List<RetainedKey> ofEntity = byEntity.get(key.entity());
+            if (ofEntity != null) {
+                ofEntity.remove(key);
+                if (ofEntity.isEmpty()) {
+                    byEntity.remove(key.entity());
+                }
+            }
         }
     }
 }

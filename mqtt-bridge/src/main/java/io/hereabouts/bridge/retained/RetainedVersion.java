@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The version of a record in the Kafka topic {@code retained}. It decides which of two records with the same key is
@@ -27,14 +26,6 @@ record RetainedVersion(SourcePosition position, long firstOffset) {
                 SourcePosition.number(record.headers(), FIRST_OFFSET, record.offset()));
     }
 
-    /**
-     * Returns the version for a record that is written on behalf of a crashed edge. It replaces the current version,
-     * but none that is written meanwhile, because the write may be slow, and the edge may not have crashed after all.
-     */
-    static RetainedVersion next(@Nullable RetainedVersion current, SourcePosition position) {
-        return new RetainedVersion(position, current == null ? 0 : current.firstOffset + 1);
-    }
-
     /** Returns the Kafka headers with which a rewritten record keeps this version. */
     List<Header> headers() {
         List<Header> headers = new ArrayList<>(position.headers());
@@ -49,12 +40,8 @@ record RetainedVersion(SourcePosition position, long firstOffset) {
      * {@code retained} is the newer one.
      */
     int compare(RetainedVersion other, RetainedKey key) {
-        if (!Keys.isEntity(key.entity()) && position.equals(other.position)) {
-            return Long.compare(firstOffset, other.firstOffset);
-        }
         if (!Keys.isEntity(key.entity()) && !position.isInPartitionOf(other.position)) {
-            // Only the result of next() can have the same offset as another publication, and it loses.
-            return firstOffset < other.firstOffset ? -1 : 1;
+            return Long.compare(firstOffset, other.firstOffset);
         }
         int generations = Integer.compare(position.generation(), other.position.generation());
         return generations != 0 ? generations : Long.compare(position.offset(), other.position.offset());

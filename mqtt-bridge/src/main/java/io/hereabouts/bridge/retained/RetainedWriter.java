@@ -1,6 +1,5 @@
 package io.hereabouts.bridge.retained;
 
-import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
@@ -12,7 +11,6 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.UserHeader;
 import io.hereabouts.schemas.record.Framing;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.NavigableSet;
@@ -67,11 +65,6 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
     }
 
     @Override
-    public Optional<Publication> retainedWithGeofence(RetainedKey key) {
-        return Optional.ofNullable(table.get(key)).filter(Retained::hasGeofence).map(Retained::publication);
-    }
-
-    @Override
     public long growth(@Nullable String user, RetainedKey key, int framed) {
         return table.growth(user, key, framed);
     }
@@ -82,7 +75,7 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
         byte[] publication = Framing.encode(message);
         var key = new RetainedKey(message.getTopic(), entity);
         RetainedVersion earlier = table.version(key);
-        return publications.write(user, qos, entity, message, publication, isWill, (sender, at, done) -> {
+        return publications.write(user, qos, entity, publication, isWill, (sender, at, done) -> {
             if (at.offset() < 0) {
                 done.completeExceptionally(new InvalidOffsetException("Kafka returned no offset for the publication"));
             } else {
@@ -137,28 +130,11 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
         var record = last == null
                 ? record(key, at.headers(), null, null, null)
                 : record(key, at.headers(), null, last.framed(), last.user());
-        sendOnce(record);
-    }
-
-    /** The caller repeats the write until it has read the record back. */
-    private void sendOnce(ProducerRecord<byte[], byte[]> record) {
         producer.send(record, (offset, failure) -> {
             if (failure != null) {
                 LOG.warn("Failed to reconcile Kafka topic {}; retrying: {}", topic, failure.toString());
             }
         });
-    }
-
-    /** Writes the record for a delivered publication, whose own edge has not written it. */
-    void complete(Routed delivery) {
-        RetainedKey key = DeliveredRetained.keyOf(delivery.message());
-        ByteBuffer framed = delivery.delivery().getPublication().duplicate();
-        byte[] value = new byte[framed.remaining()];
-        framed.get(value);
-        boolean clears = !delivery.message().publication().getPayload().hasRemaining();
-        List<Header> headers =
-                RetainedVersion.next(table.version(key), delivery.position()).headers();
-        sendOnce(record(key, headers, null, clears ? null : value, null));
     }
 
     /** Writes a tombstone for one version of a key. All edges ignore the tombstone if the key has a newer version. */

@@ -62,7 +62,7 @@ public final class AppliedPositions {
     }
 
     /** Returns the last offset of the partition that a router has applied; -1 if it is unknown. */
-    public long offset(int generation, int partition) {
+    long offset(int generation, int partition) {
         lookups++;
         Position position = partitions.get(new Partition(generation, partition));
         return position == null ? -1 : position.applied;

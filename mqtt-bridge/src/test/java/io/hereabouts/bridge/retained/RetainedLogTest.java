@@ -3,15 +3,19 @@ package io.hereabouts.bridge.retained;
 import static io.hereabouts.bridge.retained.RetainedRecord.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.neighborhood.Membership;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -32,8 +36,25 @@ class RetainedLogTest {
     private final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final RetainedLog log = new RetainedLog(table, reason -> {});
-
+    private final RetainedFeed feed = new RetainedFeed(table, new NoMembers(), 0, InstantSource.system());
     private final ExpiredBacklog backlog = new ExpiredBacklog(NOW, /* maxScanBytes= */ 2_000);
+
+    private static final class NoMembers implements Membership {
+        @Override
+        public boolean contains(NeighborhoodId neighborhood, String entity) {
+            return false;
+        }
+
+        @Override
+        public int count(NeighborhoodId neighborhood) {
+            return 0;
+        }
+
+        @Override
+        public Set<String> of(NeighborhoodId neighborhood) {
+            return Set.of();
+        }
+    }
 
     private ConsumerRecord<byte[], byte[]> append(RetainedKey key, List<Header> headers, byte @Nullable [] value) {
         var record = new ConsumerRecord<>(PARTITION.topic(), PARTITION.partition(), records.size(), key.bytes(), value);
@@ -63,12 +84,12 @@ class RetainedLogTest {
     @Test
     void shouldRemoveTheMessageThatATombstoneNamesAndDeleteALateCopyAgain() {
         var expired = message(KEY, at(5).headers(), EXPIRED);
-        log.apply(expired);
-        log.apply(tombstoneOf(KEY, expired));
+        log.apply(expired, feed);
+        log.apply(tombstoneOf(KEY, expired), feed);
         assertThat(table.bytes()).isZero();
         assertThat(rewrites(0)).isEmpty();
 
-        log.apply(message(KEY, RetainedVersion.of(expired).headers(), EXPIRED));
+        log.apply(message(KEY, RetainedVersion.of(expired).headers(), EXPIRED), feed);
         assertThat(table.isEmpty()).isTrue();
         assertThat(rewrites(0))
                 .singleElement()
@@ -84,7 +105,7 @@ class RetainedLogTest {
         SourcePosition next = hasEntity ? at(6) : new SourcePosition(1, 1, 0);
         var expired = message(key, at(5).headers(), EXPIRED);
         var newer = message(key, next.headers(), LIVE);
-        List.of(expired, newer, tombstoneOf(key, expired)).forEach(record -> log.apply(record));
+        List.of(expired, newer, tombstoneOf(key, expired)).forEach(record -> log.apply(record, feed));
         assertThat(table.stream().map(Retained::position)).containsExactly(next);
 
         assertThat(rewrites(0)).as("the write that fails").hasSize(1);
@@ -92,7 +113,7 @@ class RetainedLogTest {
         var repeated = rewrites(RetainedLog.RETRY_MILLIS);
         assertThat(repeated).singleElement().extracting(ConsumerRecord::value).isEqualTo(newer.value());
 
-        log.apply(repeated.get(0));
+        log.apply(repeated.get(0), feed);
         assertThat(rewrites(Long.MAX_VALUE / 2)).isEmpty();
     }
 
@@ -102,7 +123,7 @@ class RetainedLogTest {
         message(KEY, at(5).headers(), EXPIRED);
         message(KEY, at(4).headers(), LIVE);
 
-        records.forEach(record -> log.load(record, backlog));
+        records.forEach(record -> log.load(record, feed, backlog));
 
         assertThat(table.bytes()).isZero();
         assertThat(rewrites(0))
@@ -127,7 +148,7 @@ class RetainedLogTest {
                 default -> expected.put(key, RetainedVersion.of(message(key, headers, EXPIRED)));
             }
         }
-        records.forEach(record -> log.load(record, backlog));
+        records.forEach(record -> log.load(record, feed, backlog));
 
         Map<RetainedKey, RetainedVersion> found = new HashMap<>();
         for (var scan = backlog.nextScan(); scan.isPresent(); scan = backlog.nextScan()) {

@@ -59,10 +59,11 @@ class RetainedMovesCostTest {
     private final InstantSource clock = () -> Instant.EPOCH;
     private final RetainedSenders senders = new RetainedSenders(
             subscriptions,
+            edge.clients(),
             edge.outboxes(),
             edge.fanOut(),
-            new RecentCopies(edge.clients(), Routed::position, clock),
             loop::add,
+            clock,
             clock,
             (subscription, among) -> completedFuture(List.of()));
     private final RetainedMoves moves = new RetainedMoves(
@@ -70,6 +71,7 @@ class RetainedMovesCostTest {
             subscriptions,
             edge.clients(),
             senders,
+            new LiveVersions(PLACES, edge.clients(), senders, Routed::position, clock),
             new CpuQuotas(() -> cpuNanos += nanosPerSearch, () -> wallNanos),
             loop::add,
             searcher::add);
@@ -156,7 +158,6 @@ class RetainedMovesCostTest {
         move("jumper", 30_000);
         nanosPerSearch = 0;
 
-        move("jumper", 45_000);
         move("jumper", 60_000);
         move("car", 1);
         moves.searchWaiting();
@@ -165,7 +166,7 @@ class RetainedMovesCostTest {
 
         wallNanos += Duration.ofMinutes(1).toNanos();
         moves.searchWaiting();
-        assertThat(sites(jumper)).containsExactly(0, 30_000, 45_000, 60_000);
+        assertThat(sites(jumper)).containsExactly(0, 30_000, 60_000);
         assertThat(edge.clients().abortedClients()).isEmpty();
     }
 

@@ -31,7 +31,7 @@ class RetainedTableTest {
         assertThat(table.put(kept("a", "e", 4))).isEqualTo(Change.OLDER);
         assertThat(table.put(kept("a", "e", 5))).isEqualTo(Change.SAME);
         assertThat(table.clear(KEY, version(3))).isEqualTo(Change.OLDER);
-        assertThat(table.stream()).singleElement().hasToString("a about e at " + at(5));
+        assertThat(table.ofEntity("e")).singleElement().hasToString("a about e at " + at(5));
     }
 
     @Test
@@ -45,7 +45,7 @@ class RetainedTableTest {
         assertThat(table.bytes()).isPositive();
         table.forget(KEY);
         assertThat(table.bytes()).isZero();
-        assertThat(table.stream()).isEmpty();
+        assertThat(table.ofEntity("e")).isEmpty();
     }
 
     @Test
@@ -82,9 +82,7 @@ class RetainedTableTest {
     }
 
     private Stream<String> standing(long now) {
-        var places = new RetainedPlaces();
-        table.stream().forEach(places::put);
-        return table.catalog(places)
+        return table.catalog()
                 .standingIn(new BoundingBox(170, -5, -170, 5), RetainedKey.before(""), now)
                 .map(message -> message.key().topic());
     }
@@ -139,7 +137,7 @@ class RetainedTableTest {
                 assertThat(retained == null).isEqualTo(cleared.get(each.getKey()));
                 if (retained != null) {
                     assertThat(retained.position()).isEqualTo(at(each.getValue()));
-                    assertThat(shuffled.keys()).contains(retained.key());
+                    assertThat(shuffled.ofEntity(each.getKey().entity())).contains(retained);
                     bytes += Retained.bytes(retained.key(), retained.framed().length);
                 }
             }

@@ -163,32 +163,6 @@ class StandingMessagesIT {
         awaitReceived(events, "ice");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldTellOnlyThoseWhomAMessageLeaves(boolean isPublishedAtFieldEdge) throws Exception {
-        int port = port(isPublishedAtFieldEdge);
-        publisher = stack.client(port, "patrol");
-        MqttTestClient left = stack.subscriber(port, warnings, "content-filter", "payload.level == 1");
-        MqttTestClient reached = stack.subscriber(port, warnings);
-        MqttTestClient remote = stack.subscriber(stack.west.port(), warnings);
-        move(left, BRIDGE);
-        move(remote, BRIDGE);
-        move(reached, JUST_INSIDE);
-
-        retain("hazard/1", "{\"level\":1}", "location", BRIDGE, "geofence", "AROUND (500)");
-        retain("hazard/1", "{\"level\":2}", "location", JUST_OUTSIDE, "geofence", "AROUND (500)");
-        retain("hazard/1", "{\"level\":3}", "location", JUST_OUTSIDE, "geofence", "AROUND (500)");
-        retain("hazard/1", "", "location", PARIS, "geofence", "AROUND (500)");
-
-        awaitReceived(reached, "{\"level\":1}", "{\"level\":2}", "{\"level\":3}", "");
-        for (MqttTestClient each : List.of(left, remote)) {
-            awaitReceived(each, "{\"level\":1}", "");
-            assertThat(each.received())
-                    .map(message -> MqttPackets.propertyValue(message, "location"))
-                    .containsOnly(BRIDGE);
-        }
-    }
-
     @Test
     void shouldApplyAllOtherTestsOfASubscribe() {
         int port = stack.east.port();

@@ -11,7 +11,6 @@ import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Partitions;
-import io.hereabouts.schemas.kafka.RetainedHeader;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -232,16 +231,16 @@ public final class KafkaPublicationSink implements PublicationSink {
         int generation = topics.generation().number();
         try {
             throwIfFailed();
-            var record = new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication));
-            RetainedHeader.write(record.headers(), publication);
             // The callback records a failure, and the next call of send or flush throws it.
-            var _ = producer.send(record, (metadata, e) -> {
-                if (e == null && publication.getRetain()) {
-                    toRetain.add(new Written(
-                            key, publication, new SourcePosition(generation, partition, metadata.offset())));
-                }
-                completed(e);
-            });
+            var _ = producer.send(
+                    new ProducerRecord<>(topics.publications(), partition, key, Framing.encode(publication)),
+                    (metadata, e) -> {
+                        if (e == null && publication.getRetain()) {
+                            toRetain.add(new Written(
+                                    key, publication, new SourcePosition(generation, partition, metadata.offset())));
+                        }
+                        completed(e);
+                    });
             sent = true;
         } catch (InterruptException e) {
             throw interrupted(e);

@@ -4,7 +4,6 @@ import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.Will;
 import io.hereabouts.schemas.kafka.Partitions;
-import io.hereabouts.schemas.kafka.RetainedHeader;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -122,14 +121,14 @@ public final class OrphanedSessionCleanup {
     private PublishedWill published(Will will) throws UndecodableException {
         Publication publication = WillBytes.publishedAt(will, clock.millis());
         byte[] key = will.getKey().getBytes(StandardCharsets.UTF_8);
-        var record = new ProducerRecord<>(
-                topics.publications(),
-                Partitions.partitionOf(key, topics.partitions()),
-                key,
-                Framing.encode(publication),
-                List.of(WillHeader.create()));
-        RetainedHeader.write(record.headers(), publication);
-        return new PublishedWill(publication, record);
+        return new PublishedWill(
+                publication,
+                new ProducerRecord<>(
+                        topics.publications(),
+                        Partitions.partitionOf(key, topics.partitions()),
+                        key,
+                        Framing.encode(publication),
+                        List.of(WillHeader.create())));
     }
 
     /**

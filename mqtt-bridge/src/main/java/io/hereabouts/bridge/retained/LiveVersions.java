@@ -1,0 +1,185 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.delivery.DeliveryInterceptor;
+import io.hereabouts.bridge.delivery.Message;
+import io.hereabouts.bridge.delivery.Routed;
+import io.hereabouts.bridge.runtime.ClientTable;
+import io.hereabouts.bridge.runtime.LruCache;
+import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.geofence.Region;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.subscription.Subscription;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the retained messages that moves send in order with the live deliveries of the same messages.
+ *
+ * <p>On an ordinary edge, a new version of a message reaches {@link RetainedPlaces} before or after its live delivery.
+ * If it is indexed first, a move can send it, and its live delivery and all older ones are then skipped. If it is
+ * delivered first, a move does not send the older version, and {@link #sendIfMissed} sends the new one.
+ *
+ * <p>Confined to the edge loop, unless a method says otherwise.
+ */
+public final class LiveVersions implements DeliveryInterceptor {
+
+    private static final long MAX_BYTES = 8L << 20;
+    private static final int ENTRY_BYTES = 200;
+
+    /**
+     * The last live delivery of a retained message.
+     *
+     * @param handles the handles that the router has matched
+     * @param copies the {@link RecentCopies#count} before the delivery
+     * @param at milliseconds of the monotonic clock
+     */
+    private record Delivered(SourcePosition position, List<Long> handles, long copies, long at) {}
+
+    private final RetainedPlaces places;
+    private final ClientTable clients;
+    private final RetainedSenders senders;
+    private final RecentCopies copies;
+    private final Function<Routed, SourcePosition> positionOf;
+    private final InstantSource monotonic;
+    private final LruCache<RetainedKey, Delivered> delivered = new LruCache<>(
+            MAX_BYTES,
+            (key, last) -> ENTRY_BYTES
+                    + key.topic().length()
+                    + key.entity().length()
+                    + Long.BYTES * last.handles().size());
+
+    private volatile long movedAt = Long.MIN_VALUE;
+    private long truncatedAt = Long.MIN_VALUE;
+
+    /** @param positionOf returns the {@link RetainedMessage#position} that a live delivery has if it is retained */
+    public LiveVersions(
+            RetainedPlaces places,
+            ClientTable clients,
+            RetainedSenders senders,
+            Function<Routed, SourcePosition> positionOf,
+            InstantSource monotonic) {
+        this.places = places;
+        this.clients = clients;
+        this.senders = senders;
+        this.copies = senders.copies();
+        this.positionOf = positionOf;
+        this.monotonic = monotonic;
+    }
+
+    /**
+     * Records a move. Must be called before the move reads the index. Then either the move finds a new message there,
+     * or the thread that has added the message finds that {@link #hasRecentMove} is true.
+     */
+    void subscriberMoved() {
+        movedAt = monotonic.millis();
+    }
+
+    /** Returns whether a subscriber has moved so recently that it may have missed a new message. Thread-safe. */
+    boolean hasRecentMove() {
+        return movedAt > monotonic.millis() - RecentCopies.MILLIS;
+    }
+
+    /** Returns false if the message has been replaced or cleared, in the index or by a live delivery. */
+    boolean isNewest(RetainedMessage message) {
+        RetainedMessage indexed = places.get(message.key());
+        return indexed != null
+                && indexed.position().equals(message.position())
+                && lastDelivery(message.key())
+                        .filter(last -> message.position().isBefore(last.position()))
+                        .isEmpty();
+    }
+
+    private Optional<Delivered> lastDelivery(RetainedKey key) {
+        long notBefore = Math.max(truncatedAt, monotonic.millis() - RecentCopies.MILLIS);
+        return Optional.ofNullable(delivered.get(key)).filter(last -> last.at() > notBefore);
+    }
+
+    /**
+     * Sends a new message to the subscriptions that it matches now, but that were elsewhere at its live delivery, or
+     * whose region was not active yet. The {@link RoutingWatermark} must have passed the message.
+     */
+    void sendIfMissed(RetainedMessage message) {
+        Optional<Delivered> live =
+                lastDelivery(message.key()).filter(last -> last.position().equals(message.position()));
+        // Without the record of who has received the message live, all of these subscribers would get a duplicate.
+        if (!isNewest(message)
+                || live.filter(last -> copies.mayHaveEvictedSince(last.copies()))
+                        .isPresent()) {
+            return;
+        }
+        Set<Long> handles = new HashSet<>(live.map(Delivered::handles).orElse(List.of()));
+        Location at = message.location();
+        if (at != null) {
+            long[] regions = new long[Region.MAX_PER_LOCATION];
+            Arrays.stream(regions, 0, Region.handlesAt(at.lon(), at.lat(), regions))
+                    .forEach(handles::add);
+        }
+        senders.offerToMatching(
+                message,
+                handles,
+                each -> isRecorded(each, message.hasGeofence())
+                        && copies.atLeast(each, message.key(), message.position())
+                                .isEmpty());
+    }
+
+    /** A session that is catching up gets its live deliveries later, so its copies are not recorded now. */
+    private boolean isRecorded(Subscription subscription, boolean messageHasGeofence) {
+        return Move.canSend(subscription, messageHasGeofence)
+                && !clients.of(subscription.client()).isCatchingUp();
+    }
+
+    /** Excludes the subscriptions to which a move has sent this version or a newer one, and records the others. */
+    @Override
+    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
+        Message message = routed.message();
+        if (!message.publication().getRetain()) {
+            return null;
+        }
+        RetainedKey key = keyOf(message);
+        RetainedMessage indexed = places.get(key);
+        SourcePosition position = positionOf.apply(routed);
+        boolean hasPlace = indexed != null || message.location() != null || message.geofence() != null;
+        if (hasPlace && message.hops() == 0) {
+            delivered.put(
+                    key, new Delivered(position, routed.delivery().getHandles(), copies.count(), monotonic.millis()));
+        }
+        boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
+        return subscription -> {
+            boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
+            if (isNew && isRecorded(subscription, hasGeofence)) {
+                copies.add(subscription, key, position);
+            }
+            return isNew;
+        };
+    }
+
+    @Override
+    public boolean admitsMissed(Routed routed, Subscription subscription) {
+        return !routed.message().publication().getRetain()
+                || copies.atLeast(subscription, keyOf(routed.message()), positionOf.apply(routed))
+                        .isEmpty();
+    }
+
+    private static RetainedKey keyOf(Message message) {
+        return new RetainedKey(message.publication().getTopic(), message.key());
+    }
+
+    @Override
+    public List<Long> intercept(Routed routed, List<Long> handles, boolean isLive, long now) {
+        return handles;
+    }
+
+    @Override
+    public void possibleLoss() {
+        truncatedAt = monotonic.millis();
+        copies.clear();
+    }
+}

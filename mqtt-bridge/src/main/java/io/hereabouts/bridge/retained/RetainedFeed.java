@@ -1,0 +1,346 @@
+package io.hereabouts.bridge.retained;
+
+import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.bridge.neighborhood.Membership;
+import io.hereabouts.model.neighborhood.NeighborhoodId;
+import io.hereabouts.model.topic.TopicTree;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.subscription.Subscription;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Searches the retained messages for new subscriptions, and tracks the <em>candidates</em>: retained messages that an
+ * existing subscription may have missed. A message becomes a candidate in two cases:
+ *
+ * <ul>
+ *   <li>Its entity enters a neighborhood.
+ *   <li>It is retained within a grace period after a search or after such an entry. The router may then have routed the
+ *       message before the subscription or the entry took effect.
+ * </ul>
+ *
+ * <p>A candidate waits until the {@link RoutingWatermark} has passed it, because only then is it certain whether the
+ * subscription has received the message live. Performs no I/O. Times are milliseconds. Confined to the thread of the
+ * {@link RetainedReader}.
+ */
+final class RetainedFeed {
+
+    /**
+     * The number of matches after which the remaining topic filters of a SUBSCRIBE get no snapshot, and are deferred.
+     * This limits the work that many overlapping topic filters cause on the edge loop.
+     */
+    private static final int MAX_SNAPSHOT_MESSAGES = 1_000_000;
+
+    /**
+     * The limit on the retained messages that wait for the routing watermark, counted once for each subscription that
+     * is to get them. At this limit, the search for {@link #deferred} requests pauses.
+     */
+    static final int MAX_WAITING_PAIRS = 50_000;
+
+    private static final Comparator<Retained> BY_POSITION =
+            Comparator.comparing(Retained::position, RetainedMessage.SENDING_ORDER);
+
+    private record Recent(RetainedRequest request, long until) {}
+
+    private record Arrival(NeighborhoodId neighborhood, List<String> entities, long asOf, long until) {}
+
+    private final RetainedTable table;
+    private final Membership members;
+    private final long graceMillis;
+
+    /** The clock for the timestamps of messages. All parameters named {@code now} are from a monotonic clock. */
+    private final InstantSource wallClock;
+
+    private final Watermarks published = new Watermarks();
+    private final Deque<Recent> recent = new ArrayDeque<>();
+    private final TopicTree<Deque<RetainedRequest>> recentByFilter = new TopicTree<>();
+    private final Map<NeighborhoodId, Integer> recentNeighborhoods = new HashMap<>();
+    private final Deque<Arrival> arrivals = new ArrayDeque<>();
+
+    /** The latest entry of each entity into each neighborhood, while its grace period lasts. Keyed by entity id. */
+    private final Map<String, Map<NeighborhoodId, Arrival>> arrivalsByEntity = new HashMap<>();
+
+    private final WaitingCandidates waiting = new WaitingCandidates();
+
+    /** The new messages that a moving subscriber may have missed; see {@link LiveVersions#sendIfMissed}. */
+    private final WaitingCandidates waitingForMoves = new WaitingCandidates();
+
+    /**
+     * The subscriptions whose retained messages were not sent with their SUBSCRIBE, because the search was too slow or
+     * found too many. These messages are sent later as candidates, for a few subscriptions at a time, which bounds the
+     * memory.
+     */
+    private final Map<Subscription.Key, RetainedRequest> deferred = new LinkedHashMap<>();
+
+    /** The retained messages whose publications Kafka has lost, so that no router will ever reach them. */
+    private final Set<Retained> truncated = Collections.newSetFromMap(new WeakHashMap<>());
+
+    private long searches;
+
+    /**
+     * @param graceMillis the longest expected delay between a publication's record in {@code publications} and its
+     *     record in {@code retained}
+     */
+    RetainedFeed(RetainedTable table, Membership members, long graceMillis, InstantSource wallClock) {
+        this.wallClock = wallClock;
+        this.table = table;
+        this.members = members;
+        this.graceMillis = graceMillis;
+    }
+
+    /**
+     * Returns a view of the neighborhoods of the new subscriptions that are still in their grace period, in which they
+     * can miss a message that is just being retained.
+     */
+    Set<NeighborhoodId> neighborhoods() {
+        return recentNeighborhoods.keySet();
+    }
+
+    /**
+     * Finds the retained messages for the subscriptions of one SUBSCRIBE, and completes the lookup with them. The
+     * caller must first have read the retained messages and the neighborhoods' members from Kafka, up to the end
+     * offsets at the time when the lookup began.
+     *
+     * @param routed tests whether the routing watermark has passed a message
+     */
+    void search(RetainedLookup lookup, Predicate<Retained> routed, long now) {
+        Map<RetainedRequest, List<Retained>> matches = new HashMap<>();
+        if (lookup.resumes()) {
+            lookup.requests().forEach(request -> matches.put(request, matching(request)));
+            lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()));
+            return;
+        }
+        int total = 0;
+        for (RetainedRequest request : lookup.requests()) {
+            request.searchNumber = ++searches;
+            beginGracePeriod(request, now);
+            if (total >= MAX_SNAPSHOT_MESSAGES || lookup.result().isDone()) {
+                defer(request);
+                continue;
+            }
+            List<Retained> first = new ArrayList<>();
+            for (Retained retained : matching(request)) {
+                total++;
+                // A subscription that replaces another one must not skip live messages that are older than its retained
+                // messages. A recent retained message therefore waits for the routing watermark, so that no older live
+                // message can follow it.
+                boolean mustWait = request.replaces
+                        && retained.ref().appendedAt() > wallClock.millis() - graceMillis
+                        && !routed.test(retained);
+                if (mustWait) {
+                    waiting.add(retained, request);
+                } else {
+                    first.add(retained);
+                }
+            }
+            matches.put(request, first);
+        }
+        if (!lookup.result().complete(new RetainedLookup.Snapshot(matches, published.copy()))) {
+            matches.keySet().forEach(this::defer);
+        }
+        searchDeferred();
+    }
+
+    private void defer(RetainedRequest request) {
+        deferred.put(request.subscription.key(), request);
+    }
+
+    private void searchDeferred() {
+        for (var requests = deferred.values().iterator(); requests.hasNext() && waiting.pairs() < MAX_WAITING_PAIRS; ) {
+            RetainedRequest request = requests.next();
+            requests.remove();
+            for (Retained retained : matching(request)) {
+                waiting.add(retained, request);
+            }
+        }
+    }
+
+    private void beginGracePeriod(RetainedRequest request, long now) {
+        recent.add(new Recent(request, now + graceMillis));
+        recentByFilter
+                .computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1))
+                .add(request);
+        recentNeighborhoods.merge(request.subscription.neighborhood(), 1, Integer::sum);
+    }
+
+    private void endOldestGracePeriod() {
+        Subscription subscription = recent.remove().request().subscription;
+        Deque<RetainedRequest> ofFilter = Objects.requireNonNull(recentByFilter.get(subscription.topicFilter()));
+        ofFilter.remove();
+        if (ofFilter.isEmpty()) {
+            recentByFilter.remove(subscription.topicFilter());
+        }
+        recentNeighborhoods.computeIfPresent(subscription.neighborhood(), (id, count) -> count == 1 ? null : count - 1);
+    }
+
+    /**
+     * Handles a newly retained message. The message becomes a candidate for each matching subscription that is in its
+     * grace period, and for each neighborhood that its entity has entered within the grace period.
+     */
+    public void changed(Retained retained) {
+        String entity = retained.key().entity();
+        published.advance(retained.position());
+        recentByFilter.forEachMatching(retained.key().topic(), requests -> {
+            for (RetainedRequest request : requests) {
+                if (isFor(request.subscription, retained)) {
+                    waiting.add(retained, request);
+                }
+            }
+        });
+        arrivalsByEntity
+                .getOrDefault(entity, Map.of())
+                .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf()));
+    }
+
+    /** Makes a new message a candidate for the subscribers that have moved while it was being retained. */
+    void changedDuringMoves(Retained retained) {
+        waitingForMoves.add(retained);
+    }
+
+    /**
+     * Handles the clearing of a retained message: discards the waiting candidates with the same topic name and entity
+     * that are older than {@code clear}.
+     */
+    public void cleared(RetainedKey key, RetainedVersion clear) {
+        waiting.remove(key, retained -> retained.version().compare(clear, key) < 0);
+    }
+
+    /** Discards all waiting candidates with this topic name and entity. */
+    void forgotten(RetainedKey key) {
+        waiting.remove(key, retained -> true);
+    }
+
+    /** Returns whether any message from this partition of {@code publications} has been retained. */
+    boolean hasSeen(int generation, int partition) {
+        return published.covers(generation, partition, 0);
+    }
+
+    /**
+     * Handles the end of a partition of {@code publications}, which was fetched after the last call of
+     * {@link #changed}. A retained message lies beyond that end only after a log truncation. New publications then get
+     * the same offsets, so a subscription must not skip these offsets as older than its retained messages.
+     */
+    void endsAt(SourcePosition end) {
+        if (published.covers(end.generation(), end.partition(), end.offset())) {
+            published.truncate(end);
+            table.stream()
+                    .filter(each -> each.position().isInPartitionOf(end)
+                            && !each.position().isBefore(end))
+                    .forEach(truncated::add);
+        }
+    }
+
+    boolean isTruncated(Retained retained) {
+        return truncated.contains(retained);
+    }
+
+    /**
+     * Schedules the retained messages of entities that have entered a neighborhood, as candidates for the subscriptions
+     * to that neighborhood.
+     */
+    public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
+        Arrival arrival = new Arrival(neighborhood, List.copyOf(entities), searches, now + graceMillis);
+        arrivals.add(arrival);
+        for (String entity : entities) {
+            arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
+            for (Retained retained : table.ofEntity(entity)) {
+                waiting.add(retained, neighborhood, arrival.asOf());
+            }
+        }
+    }
+
+    /** Ends the grace periods that are over. */
+    public void tick(long now) {
+        while (!recent.isEmpty() && recent.element().until() <= now) {
+            endOldestGracePeriod();
+        }
+        while (!arrivals.isEmpty() && arrivals.element().until() <= now) {
+            Arrival ended = arrivals.remove();
+            for (String entity : ended.entities()) {
+                arrivalsByEntity.computeIfPresent(entity, (same, ofEntity) -> {
+                    ofEntity.computeIfPresent(ended.neighborhood(), (id, last) -> last.until() <= now ? null : last);
+                    return ofEntity.isEmpty() ? null : ofEntity;
+                });
+            }
+        }
+    }
+
+    public boolean isWaiting() {
+        return !waiting.isEmpty() || !waitingForMoves.isEmpty() || !deferred.isEmpty();
+    }
+
+    /**
+     * Removes and returns the candidates that the routing watermark has passed, in publishing order. The result has
+     * only the newest candidate of each key, and no expired message.
+     *
+     * @param routed tests whether the routing watermark has passed a message
+     */
+    public List<RetainedCandidate> due(Predicate<Retained> routed) {
+        searchDeferred();
+        return waiting.removeDue(routed).stream()
+                .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis())
+                .sorted(Comparator.comparing(RetainedCandidate::retained, BY_POSITION))
+                .toList();
+    }
+
+    /** Removes and returns the candidates for moving subscribers that the routing watermark has passed. */
+    List<RetainedCandidate> dueForMoves(Predicate<Retained> routed) {
+        return waitingForMoves.removeDue(routed);
+    }
+
+    /**
+     * Returns whether a message may match a subscription. This is a preselection: the edge loop makes the exact tests
+     * of geofences and content filters.
+     */
+    private boolean isFor(Subscription subscription, Retained retained) {
+        NeighborhoodId neighborhood = subscription.neighborhood();
+        return subscription.topicFilter().matches(retained.key().topic())
+                && (!neighborhood.hasMembers()
+                        || members.contains(neighborhood, retained.key().entity()))
+                && retained.mayBeIn(subscription.constraint().geofence());
+    }
+
+    /** Returns the unexpired messages that may match a request, in publishing order. */
+    private List<Retained> matching(RetainedRequest request) {
+        Stream<Retained> found = request.among == null
+                ? searchAll(request.subscription).stream()
+                : request.among.stream().flatMap(key -> Stream.ofNullable(table.get(key)));
+        return found.filter(
+                        retained -> retained.expiresAt() > wallClock.millis() && isFor(request.subscription, retained))
+                .sorted(BY_POSITION)
+                .toList();
+    }
+
+    /**
+     * Searches by topic filter, or by the members of the neighborhood if they are fewer than the matching topic names.
+     */
+    private Collection<Retained> searchAll(Subscription subscription) {
+        NeighborhoodId neighborhood = subscription.neighborhood();
+        int limit = neighborhood.hasMembers() ? members.count(neighborhood) : Integer.MAX_VALUE;
+        Collection<Retained> found = table.matching(subscription.topicFilter(), limit);
+        if (found.size() == limit) {
+            // A set removes duplicates: during a partition expansion, both generations list the same entity.
+            found = new HashSet<>();
+            for (String entity : members.of(neighborhood)) {
+                found.addAll(table.ofEntity(entity));
+            }
+        }
+        return found;
+    }
+}
