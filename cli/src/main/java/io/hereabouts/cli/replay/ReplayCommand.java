@@ -77,9 +77,6 @@ import picocli.CommandLine.Spec;
         })
 public final class ReplayCommand implements Callable<Integer> {
 
-    /** Several rows are compared with earlier replays, because a correction may have added or changed the first. */
-    private static final int COMPARED_ROWS = 10;
-
     @Mixin
     private SettingsOptions options;
 
@@ -185,13 +182,12 @@ public final class ReplayCommand implements Callable<Integer> {
     private void compareWithEarlierReplays(ReplayConfig config)
             throws InputException, InvalidSettingsException, InterruptedException {
         try {
-            new EarlierReplays(options, access.credentials())
-                    .requireReplaceable(Replay.firstRows(config, COMPARED_ROWS));
+            new EarlierReplays(options, access.credentials()).requireReplaceable(config);
         } catch (FailedException e) {
             spec.commandLine()
                     .getErr()
-                    .println("note: the rows were not compared with earlier replays, because the history cannot be"
-                            + " read; that needs a console, and the permission read-history");
+                    .println("note: the rows were not compared with earlier replays, because these cannot be"
+                            + " read; that needs a console, and the permissions read-history and read-state");
         } catch (InvalidFileException e) {
             throw new InputException(String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,17 +100,24 @@ public final class Replay {
     }
 
     /**
-     * Returns up to {@code count} valid rows of the first file that are within the window, in the order of the file.
-     * Sends nothing, and reports no bad lines.
+     * Returns up to {@code count} valid rows that are within the window and pass a test, in the order of the files.
+     * Sends nothing, and reports neither bad lines nor damaged files.
      *
-     * @throws InvalidFileException if the file does not fit the mapping, or cannot be read
+     * @throws InvalidFileException if a file does not fit the mapping, or cannot be read
      */
-    public static List<Row> firstRows(ReplayConfig config, int count) throws IOException {
-        ReplayFile file = ReplayFile.of(config.files().getFirst(), 0, config.mapping());
+    public static List<Row> firstRows(ReplayConfig config, Predicate<Row> isWanted, int count) throws IOException {
         List<Row> first = new ArrayList<>();
-        try (RowReader rows = new RowReader(file, config.mapping(), config.window(), RowReader.Listener.NONE)) {
-            for (ReplayedReading r = rows.next(); r != null && first.size() < count; r = rows.next()) {
-                first.add(new Row(r.entity(), r.topic(), Instant.ofEpochMilli(r.eventTime()), r.payload()));
+        for (int i = 0; i < config.files().size() && first.size() < count; i++) {
+            ReplayFile file = ReplayFile.of(config.files().get(i), i, config.mapping());
+            try (RowReader rows = new RowReader(file, config.mapping(), config.window(), RowReader.Listener.NONE)) {
+                for (ReplayedReading r = rows.next(); r != null && first.size() < count; r = rows.next()) {
+                    Row row = new Row(r.entity(), r.topic(), Instant.ofEpochMilli(r.eventTime()), r.payload());
+                    if (isWanted.test(row)) {
+                        first.add(row);
+                    }
+                }
+            } catch (DamagedFileException _) {
+                // The replay itself reports the file, and goes on with the others.
             }
         }
         return first;
