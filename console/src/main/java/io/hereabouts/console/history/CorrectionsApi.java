@@ -121,7 +121,7 @@ final class CorrectionsApi {
         }
         // A replay that has just ended may not be listed yet. A request that erases nothing follows its messages.
         if (!isKnown(id) && carryOut(List.of(erasure(null, List.of(), TimeRange.ALL))) && !isKnown(id)) {
-            throw new HttpStatusException(404, "there is no replay '" + id + "', or it has already been undone");
+            requireRetained(request, id);
         }
         ObjectNode answer = JsonNodeFactory.instance.objectNode();
         corrections.replays(EntityScope.ALL, id, 1).forEach(replay -> answer.set("replay", json(replay)));
@@ -134,10 +134,24 @@ final class CorrectionsApi {
             var _ = edges.apply(request).clearRetainedOfReplay(id);
         } catch (HttpStatusException e) {
             answer.putArray("warnings")
-                    .add("if the mapping has 'retain: true', clear the retained messages of the replay yourself,"
-                            + " because no edge has done so: " + e.getMessage());
+                    .add("if the mapping has 'retain: true', repeat this undo when an edge answers, because the"
+                            + " retained messages of the replay were not all cleared: " + e.getMessage());
         }
         return answer;
+    }
+
+    /** An undo can be repeated as long as retained messages of the replay are left, as when no edge was running. */
+    private void requireRetained(Request request, String id) {
+        String unknown = "there is no replay '" + id + "', or it has already been undone";
+        try {
+            if (edges.apply(request).hasRetainedOfReplay(id)) {
+                return;
+            }
+        } catch (HttpStatusException e) {
+            throw new HttpStatusException(
+                    404, unknown + "; its retained messages were not searched: " + e.getMessage());
+        }
+        throw new HttpStatusException(404, unknown);
     }
 
     private boolean isKnown(String id) throws HistoryException {

@@ -208,6 +208,20 @@ public final class Edges {
         return clearRetained(new HashMap<>(Map.of("replay", replay)));
     }
 
+    /** Returns whether {@link #clearRetainedOfReplay} would clear any message. */
+    public boolean hasRetainedOfReplay(String replay) {
+        for (String next = ""; next != null; ) {
+            RetainedInfo.Cleared batch = askAny(
+                            "DELETE", "/retained", Map.of("replay", replay, "dry-run", "true", "after", next))
+                    .as(new TypeReference<>() {});
+            if (batch.messages() > 0) {
+                return true;
+            }
+            next = batch.next();
+        }
+        return false;
+    }
+
     private long clearRetained(Map<String, String> query) {
         long cleared = 0;
         String next = "";

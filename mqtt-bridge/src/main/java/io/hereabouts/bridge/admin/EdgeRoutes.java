@@ -127,7 +127,7 @@ public final class EdgeRoutes {
         endpoint.serve(
                 "DELETE",
                 "/retained",
-                List.of("edge", "filter", "entity", "without-entity", "replay", "after"),
+                List.of("edge", "filter", "entity", "without-entity", "dry-run", "replay", "after"),
                 route(retained::clear));
         List<String> ofClient = List.of("edge", "id");
         endpoint.serve(

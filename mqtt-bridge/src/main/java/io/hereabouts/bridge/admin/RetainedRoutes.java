@@ -29,9 +29,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
@@ -49,6 +51,9 @@ public final class RetainedRoutes {
 
     /** The number of pixels across a map for which a geofence keeps its detail. */
     private static final int MAP_PIXELS = 4_000;
+
+    /** Bounds the time of a request to clear messages, because the test of a message can have to decode it. */
+    static final int MAX_EXAMINED = 10_000;
 
     private final RetainedCatalog retained;
     private final Publishing publishing;
@@ -70,11 +75,20 @@ public final class RetainedRoutes {
         Paging paging = Paging.parse(query);
         var messages =
                 box == null ? retained.from(first(paging)) : retained.standingIn(box, first(paging), clock.millis());
-        var page = page(messages, filter(query), entity(query), paging, message -> describe(message, box));
+        TopicFilter filter = filter(query);
+        String entity = entity(query);
+        var page = paging.page(
+                messages.filter(message -> matches(message.key(), filter, entity)),
+                message -> sortKey(message.key()),
+                message -> describe(message, box),
+                JsonMappers.PLAIN);
         return new RetainedInfo.Listing(page.items(), page.next());
     }
 
-    /** Clears one page of messages. With {@code replay}, these are the messages that have this {@link ReplayId}. */
+    /**
+     * Clears one page of messages. With {@code replay}, these are the messages that have this {@link ReplayId}. With
+     * {@code dry-run}, they are only counted.
+     */
     RetainedInfo.Cleared clear(Caller caller, Map<String, String> query) {
         caller.require(Permission.ADMINISTER);
         String replay = query.get("replay");
@@ -87,36 +101,81 @@ public final class RetainedRoutes {
         } catch (RefusedException e) {
             throw new HttpStatusException(503, String.valueOf(e.getMessage()));
         }
-        // The index of a cursor counts earlier messages, which the previous request has cleared.
-        var paging = new Paging(new Paging.Cursor(Paging.parse(query).after().key(), 0), Paging.MAX_LIMIT);
+        String entity = entity(query);
         boolean withoutEntity = query.containsKey("without-entity");
-        var candidates = retained.from(first(paging))
-                .filter(message -> !withoutEntity || message.key().entityId().isEmpty())
-                .filter(message -> replay == null || replay.equals(ReplayId.of(message.publication(), names)));
-        Paging.Page<RetainedKey> page = page(candidates, filter, entity(query), paging, RetainedMessage::key);
-        AUDIT.warn(
-                "clearing retained messages={} filter={} entity={}{} by user={}",
-                page.items().size(),
-                Audit.quoted(filter.value()),
-                Audit.quoted(entity(query)),
-                replay == null ? "" : " replay=" + replay,
-                Audit.quoted(caller.user().orElse("")));
-        Futures.await(publishing.clearing().clear(page.items(), clock.millis()), TIMEOUT, "clear retained messages");
-        return new RetainedInfo.Cleared(page.items().size(), page.next());
+        Predicate<RetainedMessage> isSelected = message -> matches(message.key(), filter, entity)
+                && (!withoutEntity || message.key().entityId().isEmpty())
+                && (replay == null || replay.equals(ReplayId.of(message.publication(), names)));
+        Paging.Page<RetainedKey> page = select(
+                first -> retained.from(first).map(RetainedMessage.class::cast),
+                RetainedMessage::key,
+                isSelected,
+                Paging.parse(query).after().key());
+        if (query.containsKey("dry-run")) {
+            return new RetainedInfo.Cleared(page.items().size(), page.next());
+        }
+        // A live message may have replaced a message of the replay during the search.
+        List<RetainedKey> keys = page.items().stream()
+                .filter(key -> replay == null
+                        || retained.from(key).limit(1).anyMatch(now -> now.key().equals(key) && isSelected.test(now)))
+                .toList();
+        if (!keys.isEmpty() || page.next() == null) {
+            AUDIT.warn(
+                    "clearing retained messages={} filter={} entity={}{} by user={}",
+                    keys.size(),
+                    Audit.quoted(filter.value()),
+                    Audit.quoted(entity),
+                    replay == null ? "" : " replay=" + replay,
+                    Audit.quoted(caller.user().orElse("")));
+        }
+        Futures.await(publishing.clearing().clear(keys, clock.millis()), TIMEOUT, "clear retained messages");
+        return new RetainedInfo.Cleared(keys.size(), page.next());
     }
 
+    /**
+     * Selects the keys that one request clears. It tests about {@link #MAX_EXAMINED} messages at most, so a page can be
+     * empty although it is not the last.
+     *
+     * @param from returns the messages from a key on
+     */
+    static <M> Paging.Page<RetainedKey> select(
+            Function<RetainedKey, Stream<M>> from,
+            Function<M, RetainedKey> key,
+            Predicate<M> isSelected,
+            String after) {
+        // The index of a cursor counts earlier messages, which the previous request has cleared.
+        var paging = new Paging(new Paging.Cursor(after, 0), Paging.MAX_LIMIT);
+        List<M> examined = new ArrayList<>();
+        String next = null;
+        for (Iterator<M> rest = from.apply(first(paging)).iterator(); next == null && rest.hasNext(); ) {
+            M message = rest.next();
+            // Very long keys can share a cursor. The next request must begin at another one, or it would not advance.
+            var position = examined.size() < MAX_EXAMINED ? null : new Paging.Cursor(sortKey(key.apply(message)), 0);
+            if (position == null || position.equals(paging.after())) {
+                examined.add(message);
+            } else {
+                next = position.toString();
+            }
+        }
+        Stream<RetainedKey> selected = examined.stream().filter(isSelected).map(key);
+        var page = paging.page(selected, RetainedRoutes::sortKey, each -> each, JsonMappers.PLAIN);
+        return new Paging.Page<>(page.items(), page.next() == null ? next : page.next());
+    }
+
+    private static String sortKey(RetainedKey key) {
+        return key.topic() + "\0" + key.entity();
+    }
+
+    /** Returns a key that is not after the first message of a page. A cursor can have only the start of a sort key. */
     private static RetainedKey first(Paging paging) {
-        return RetainedKey.before(paging.after().key().split("\0", -1)[0]);
+        String[] parts = paging.after().key().split("\0", 2);
+        return parts.length < 2 || parts[1].isEmpty()
+                ? RetainedKey.before(parts[0])
+                : new RetainedKey(parts[0], parts[1]);
     }
 
-    private static <M extends RetainedMessage, T> Paging.Page<T> page(
-            Stream<M> sorted, TopicFilter filter, String entity, Paging paging, Function<M, T> describe) {
-        return paging.page(
-                sorted.filter(message -> filter.matches(message.key().topic())
-                        && (entity.isEmpty() || message.key().entity().equals(entity))),
-                message -> message.key().topic() + "\0" + message.key().entity(),
-                describe,
-                JsonMappers.PLAIN);
+    private static boolean matches(RetainedKey key, TopicFilter filter, String entity) {
+        return filter.matches(key.topic()) && (entity.isEmpty() || key.entity().equals(entity));
     }
 
     private static RetainedInfo describe(RetainedMessage message, @Nullable BoundingBox box) {

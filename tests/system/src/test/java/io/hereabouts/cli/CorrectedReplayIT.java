@@ -170,7 +170,32 @@ final class CorrectedReplayIT {
                                     .map(each -> each.path("id").asText()))
                             .containsExactly("TE001"));
             assertThat(run("history undo --yes " + first).err()).contains("there is no replay");
+            assertUndoClearsLeftovers(stack, first);
         }
+    }
+
+    /** The retained message stands for one that an undo has left, because no edge was running. */
+    private void assertUndoClearsLeftovers(EmbeddedStack stack, String undone) throws Exception {
+        try (MqttTestClient sign = MqttTestClient.connected(stack.mqttPort(), "sign")) {
+            sign.publishAsync(Mqtt5Publish.builder()
+                            .topic("signs/2")
+                            .qos(AT_LEAST_ONCE)
+                            .retain(true)
+                            .payload("on".getBytes(UTF_8))
+                            .userProperties()
+                            .add("replay-id", undone)
+                            .applyUserProperties()
+                            .build())
+                    .join();
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(retained()).contains("signs/2"));
+
+        assertThat(history("undo --dry-run " + undone)).contains("would undo");
+        assertThat(retained()).contains("signs/2");
+        assertThat(history("undo --yes " + undone)).contains("undid");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(retained()).containsExactly("signs/1"));
     }
 
     /** Puts a digit too many into about one count in twenty. */
