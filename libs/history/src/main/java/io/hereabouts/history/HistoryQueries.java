@@ -256,18 +256,20 @@ public final class HistoryQueries {
     /** Returns visits, the oldest first. */
     public HistoryPage<Visit> visits(VisitSelection visits, Cursor.@Nullable Token after, int limit)
             throws HistoryException {
+        return HistoryPage.first(limit, database.read(sql -> visits(sql, visits, after, limit + 1)));
+    }
+
+    List<Visit> visits(Sql sql, VisitSelection visits, Cursor.@Nullable Token after, int limit) throws SQLException {
         Instant from = visits.range().from();
-        return HistoryPage.first(limit, database.read(sql -> {
-            Select query = select(visits)
-                    .where("entered < ?", visits.range().to())
-                    .where("entered >= ? OR exited > ? OR (exited IS NULL AND NOT replayed)", from, from);
-            if (after != null) {
-                Select sameTime = select(visits).where("entered = ?", after.time());
-                Cursor last = after.find(sql, List.of(sameTime), /* isNewestFirst= */ false);
-                query.where("(entered, id) > (?, ?)", last.time(), last.sequence());
-            }
-            return sql.list(query.then("ORDER BY entered, id LIMIT " + (limit + 1)), row -> visit(sql, row));
-        }));
+        Select query = select(visits)
+                .where("entered < ?", visits.range().to())
+                .where("entered >= ? OR exited > ? OR (exited IS NULL AND NOT replayed)", from, from);
+        if (after != null) {
+            Select sameTime = select(visits).where("entered = ?", after.time());
+            Cursor last = after.find(sql, List.of(sameTime), /* isNewestFirst= */ false);
+            query.where("(entered, id) > (?, ?)", last.time(), last.sequence());
+        }
+        return sql.list(query.then("ORDER BY entered, id LIMIT " + limit), row -> visit(sql, row));
     }
 
     private Select select(VisitSelection visits) {

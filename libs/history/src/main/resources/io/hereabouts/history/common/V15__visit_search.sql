@@ -12,3 +12,7 @@ CREATE INDEX replayed_dwells ON events (entity, geofence, time) WHERE replayed A
 CREATE INDEX replaced_dwells ON replaced_events (entity, geofence, time) WHERE replayed AND event = 'dwell';
 CREATE INDEX replayed_alarms ON events (entity, time) WHERE replayed AND event IN ('raised', 'cleared');
 CREATE INDEX replaced_alarms ON replaced_events (entity, time) WHERE replayed AND event IN ('raised', 'cleared');
+
+-- Lets a page of visits begin at its cursor, without sorting the table. The entity lets a search for a prefix pass
+-- over other visits without reading their rows.
+CREATE INDEX visits_by_start ON visits (entered, id, entity);
