@@ -72,8 +72,15 @@ public final class Terminal {
         return answer != null && answer.strip().equalsIgnoreCase("y");
     }
 
-    /** Prints each state of a progress bar as a line of its own, to a file or a pipe. */
-    private record Lines(PrintWriter err) implements ProgressBarConsumer {
+    /** Prints each new state of a progress bar as a line of its own, to a file or a pipe. */
+    static final class Lines implements ProgressBarConsumer {
+
+        private final PrintWriter err;
+        private String previous = "";
+
+        Lines(PrintWriter err) {
+            this.err = err;
+        }
 
         @Override
         public int getMaxRenderedLength() {
@@ -81,8 +88,9 @@ public final class Terminal {
         }
 
         @Override
-        public void accept(String line) {
-            if (!line.isEmpty()) {
+        public synchronized void accept(String line) {
+            if (!line.isEmpty() && !line.equals(previous)) {
+                previous = line;
                 err.println(line);
                 err.flush();
             }

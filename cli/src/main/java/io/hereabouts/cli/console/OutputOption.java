@@ -100,7 +100,7 @@ final class OutputOption {
                 first.next() != null && (file != null || Terminal.find().isEmpty()))) {
             format.begin(out).writeAll(first, rest, (page, isSurvey) -> {
                 check(out, target);
-                progress.add(page.items().size(), isSurvey);
+                progress.add(page, isSurvey);
             });
         } finally {
             out.flush();
@@ -115,9 +115,9 @@ final class OutputOption {
     }
 
     /** Counts the rows of the search for columns, which gives the total, and then the rows that are written. */
-    private static final class Progress implements AutoCloseable {
+    static final class Progress implements AutoCloseable {
 
-        private final @Nullable ProgressBar bar;
+        final @Nullable ProgressBar bar;
         private long surveyed;
         private long written;
 
@@ -132,13 +132,15 @@ final class OutputOption {
                     : null;
         }
 
-        void add(int rows, boolean isSurvey) {
+        void add(Export.Page page, boolean isSurvey) {
+            int rows = page.items().size();
             surveyed += isSurvey ? rows : 0;
             written += isSurvey ? 0 : rows;
             if (bar != null) {
-                bar.maxHint(isSurvey || surveyed == 0 ? -1 : Math.max(surveyed, written))
-                        .stepTo(isSurvey ? surveyed : written)
-                        .setExtraMessage(isSurvey ? "finding the columns" : "");
+                boolean isSurveying = isSurvey && page.next() != null;
+                bar.maxHint(isSurveying || surveyed == 0 ? -1 : Math.max(surveyed, written))
+                        .stepTo(isSurveying ? surveyed : written)
+                        .setExtraMessage(isSurveying ? "finding the columns" : "");
             }
         }
 

@@ -1,9 +1,14 @@
 package io.hereabouts.cli.replay;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
 import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.RowWarning;
 import io.hereabouts.model.text.Printable;
+import io.hereabouts.runtime.publish.ReplayThrottle;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarStyle;
+import org.slf4j.LoggerFactory;
 
 /**
  * The progress display of a replay: a bar with the rate, and a line for each of the first invalid rows and warnings.
@@ -23,6 +29,15 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
 
     /** How long the cause of a wait stays on display. A slowed replay alternates between waiting and sending. */
     private static final long WAIT_SHOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Logger throttleLog = (Logger) LoggerFactory.getLogger(ReplayThrottle.class);
+    private final Appender<ILoggingEvent> throttleNotes = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            err.println("note: " + event.getFormattedMessage());
+            err.flush();
+        }
+    };
 
     private final PrintWriter err;
     private final ProgressBar bar;
@@ -38,6 +53,10 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
                 .showSpeed()
                 .setStyle(ProgressBarStyle.ASCII)
                 .build();
+        // The throttle writes to the log, which suits an edge. A replay prints its messages like its other notes.
+        throttleNotes.start();
+        throttleLog.addAppender(throttleNotes);
+        throttleLog.setAdditive(false);
     }
 
     @Override
@@ -90,6 +109,8 @@ final class ReplayProgressBar implements ReplayProgress, AutoCloseable {
 
     @Override
     public void close() {
+        throttleLog.setAdditive(true);
+        throttleLog.detachAppender(throttleNotes);
         bar.close();
     }
 }

@@ -1,9 +1,13 @@
 package io.hereabouts.cli.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.sun.net.httpserver.HttpServer;
+import io.hereabouts.console.export.Export;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import me.tongfei.progressbar.ProgressBar;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -92,6 +97,21 @@ class PagedExportTest {
         assertThat(err.toString())
                 .contains("no pm10", "no pm25", "behind by 3 s")
                 .doesNotContain("behind by 4 s");
+    }
+
+    @Test
+    void shouldShowTheWritingAsSoonAsTheColumnsAreFound() {
+        List<JsonNode> rows = Collections.nCopies(3, JsonNodeFactory.instance.objectNode());
+        try (var progress = new OutputOption.Progress(new PrintWriter(err), true)) {
+            ProgressBar bar = requireNonNull(progress.bar);
+            progress.add(new Export.Page(rows, "a"), true);
+            assertThat(bar.getExtraMessage()).isEqualTo("finding the columns");
+
+            progress.add(new Export.Page(rows, null), true);
+
+            assertThat(bar.getExtraMessage()).isEmpty();
+            assertThat(List.of(bar.getCurrent(), bar.getMax())).containsExactly(0L, 6L);
+        }
     }
 
     private static Answer page(String entity, String next, String warnings) {
