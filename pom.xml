@@ -22,6 +22,7 @@
     <module>schemas</module>
     <module>libs/runtime</module>
     <module>libs/table</module>
+    <module>libs/cluster</module>
     <module>libs/security</module>
     <module>libs/edge-api</module>
     <module>libs/rules</module>
@@ -150,6 +151,7 @@
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-table</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId><version>${project.version}</version></dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
-      <artifactId>hereabouts-runtime</artifactId>
+      <artifactId>hereabouts-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.hereabouts</groupId>

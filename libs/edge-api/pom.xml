@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>io.hereabouts</groupId>
+      <artifactId>hereabouts-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-security</artifactId>
     </dependency>
     <dependency>

@@ -26,6 +26,7 @@
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-runtime</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-world</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-security</artifactId></dependency>
+    <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-cluster</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-edge-api</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-rules</artifactId></dependency>
     <dependency><groupId>io.hereabouts</groupId><artifactId>hereabouts-history</artifactId></dependency>

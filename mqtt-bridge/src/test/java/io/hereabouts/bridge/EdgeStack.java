@@ -1,13 +1,13 @@
 package io.hereabouts.bridge;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.cluster.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.session.StoredClaim;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.schemas.kafka.Generation;

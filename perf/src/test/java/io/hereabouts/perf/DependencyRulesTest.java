@@ -50,7 +50,7 @@ class DependencyRulesTest {
             .layer("processes")
             .definedBy(PROCESSES)
             .layer("libraries")
-            .definedBy("io.hereabouts.(model|schemas|runtime|table|world|security|edgeapi|rules|history)..")
+            .definedBy("io.hereabouts.(model|schemas|runtime|cluster|table|world|security|edgeapi|rules|history)..")
             .whereLayer("perf")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("testkit")

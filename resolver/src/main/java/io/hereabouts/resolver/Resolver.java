@@ -1,11 +1,11 @@
 package io.hereabouts.resolver;
 
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.resolver.expiry.EdgeExpiry;
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.runtime.kafka.PerGeneration;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.HealthCheck;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;

@@ -3,6 +3,7 @@ package io.hereabouts.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
@@ -12,7 +13,6 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.resolver.filters.FilterMetrics;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.testkit.fuzz.HostileGeometries;

@@ -1,8 +1,8 @@
 package io.hereabouts.router;
 
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.HealthCheck;
 import java.time.Duration;
 import java.util.HashSet;

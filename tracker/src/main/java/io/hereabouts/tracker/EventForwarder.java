@@ -1,13 +1,13 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.DeadLetters;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.TrackerTopics;

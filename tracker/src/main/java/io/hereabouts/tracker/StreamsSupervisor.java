@@ -1,6 +1,6 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.runtime.expansion.StateMigration;
+import io.hereabouts.cluster.expansion.StateMigration;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.TopicAdmin;

@@ -1,6 +1,6 @@
 package io.hereabouts.tracker;
 
-import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.OwnPositionHeader;

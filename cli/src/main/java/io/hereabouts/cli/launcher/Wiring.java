@@ -1,6 +1,8 @@
 package io.hereabouts.cli.launcher;
 
 import io.hereabouts.bridge.config.EdgeConfig;
+import io.hereabouts.cluster.expansion.PartitionExpansion;
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.history.HistoryDatabase;
 import io.hereabouts.history.RecorderConfig;
 import io.hereabouts.model.interest.EdgeId;
@@ -10,7 +12,6 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStore;
-import io.hereabouts.runtime.expansion.PartitionExpansion;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
@@ -18,7 +19,6 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Problems;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.TrackerConfig;
 import io.hereabouts.world.RecentPositions;

@@ -1,10 +1,10 @@
 package io.hereabouts.cli.replay;
 
 import io.hereabouts.cli.common.Json;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.connectors.replay.ReplayReport;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.text.Decimals;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import java.io.PrintWriter;

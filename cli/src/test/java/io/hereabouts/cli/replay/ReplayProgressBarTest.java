@@ -3,7 +3,7 @@ package io.hereabouts.cli.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.hereabouts.runtime.publish.ReplayThrottle;
+import io.hereabouts.cluster.publish.ReplayThrottle;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

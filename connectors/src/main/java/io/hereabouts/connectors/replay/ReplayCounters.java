@@ -1,6 +1,6 @@
 package io.hereabouts.connectors.replay;
 
-import io.hereabouts.runtime.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

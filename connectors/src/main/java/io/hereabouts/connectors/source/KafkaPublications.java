@@ -1,10 +1,10 @@
 package io.hereabouts.connectors.source;
 
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.replay.kafka.EntityCheckingSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

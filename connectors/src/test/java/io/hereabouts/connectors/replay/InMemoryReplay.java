@@ -1,7 +1,7 @@
 package io.hereabouts.connectors.replay;
 
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.avro.Publication;
 import java.io.IOException;

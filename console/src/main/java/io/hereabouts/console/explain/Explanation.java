@@ -1,5 +1,11 @@
 package io.hereabouts.console.explain;
 
+import io.hereabouts.cluster.lease.EdgeRegistry;
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
+import io.hereabouts.cluster.lease.EdgesLog;
+import io.hereabouts.cluster.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredSessions;
+import io.hereabouts.cluster.session.SubscriptionCodec;
 import io.hereabouts.edgeapi.Diagnosis;
 import io.hereabouts.edgeapi.Disclosure;
 import io.hereabouts.edgeapi.Step;
@@ -16,12 +22,6 @@ import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.lease.EdgeRegistry;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
-import io.hereabouts.runtime.lease.EdgesLog;
-import io.hereabouts.runtime.session.StoredClaim;
-import io.hereabouts.runtime.session.StoredSessions;
-import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.kafka.Keys;

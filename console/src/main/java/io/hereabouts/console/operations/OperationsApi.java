@@ -5,6 +5,7 @@ import static io.javalin.http.HandlerType.DELETE;
 import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.POST;
 
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.console.config.ConsoleConfig;
 import io.hereabouts.console.explain.Explainer;
 import io.hereabouts.console.explain.Explanation;
@@ -19,7 +20,6 @@ import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging.Page;
 import io.hereabouts.runtime.http.Shares;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
 import java.time.Clock;

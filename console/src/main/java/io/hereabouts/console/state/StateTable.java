@@ -1,10 +1,10 @@
 package io.hereabouts.console.state;
 
+import io.hereabouts.cluster.state.StateFollower;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityScope;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.record.Framing;

@@ -1,8 +1,8 @@
 package io.hereabouts.field.group;
 
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.field.group.Announcement.Header;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.session.StoredSessions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

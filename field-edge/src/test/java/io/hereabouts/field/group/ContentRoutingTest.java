@@ -5,11 +5,11 @@ import static io.hereabouts.field.journal.RelayedRecords.publication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.hereabouts.bridge.runtime.CpuQuotas;
+import io.hereabouts.cluster.session.SubscriptionCodec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
-import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;

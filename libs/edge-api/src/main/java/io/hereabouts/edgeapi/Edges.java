@@ -1,12 +1,12 @@
 package io.hereabouts.edgeapi;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.hereabouts.cluster.lease.EdgeRegistry;
 import io.hereabouts.edgeapi.EdgeClient.Answer;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.http.AnswerBudget;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.http.Paging;
-import io.hereabouts.runtime.lease.EdgeRegistry;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.hereabouts.world;
 
+import io.hereabouts.cluster.state.Position;
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.state.Position;
-import io.hereabouts.runtime.state.Positions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

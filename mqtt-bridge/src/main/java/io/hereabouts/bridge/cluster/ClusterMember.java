@@ -12,7 +12,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.bridge.runtime.RunId;
 import io.hereabouts.bridge.subscription.Interests;
-import io.hereabouts.runtime.lease.EdgesLog;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.schemas.kafka.Generations;
 import java.time.Duration;
 import java.util.Locale;

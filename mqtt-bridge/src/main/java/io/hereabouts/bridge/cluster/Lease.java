@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.cluster;
 
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
+import io.hereabouts.cluster.lease.EdgeRegistry;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.lease.EdgeRegistry;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.Keys;

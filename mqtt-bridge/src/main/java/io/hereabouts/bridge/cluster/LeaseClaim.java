@@ -1,9 +1,9 @@
 package io.hereabouts.bridge.cluster;
 
+import io.hereabouts.cluster.lease.EdgeEvent;
+import io.hereabouts.cluster.lease.EdgeRegistry;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.lease.EdgeEvent;
-import io.hereabouts.runtime.lease.EdgeRegistry;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.cluster;
 
+import io.hereabouts.cluster.lease.EdgeEvent;
+import io.hereabouts.cluster.lease.EdgeRegistry;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.lease.EdgeEvent;
-import io.hereabouts.runtime.lease.EdgeRegistry;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.HealthCheck;
 import java.util.HashMap;
 import java.util.Map;

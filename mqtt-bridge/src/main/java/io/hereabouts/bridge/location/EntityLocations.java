@@ -2,14 +2,14 @@ package io.hereabouts.bridge.location;
 
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.config.HeapPlan;
+import io.hereabouts.cluster.publish.EntityPoints;
+import io.hereabouts.cluster.state.Position;
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.publish.EntityPoints;
-import io.hereabouts.runtime.state.Position;
-import io.hereabouts.runtime.state.Positions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

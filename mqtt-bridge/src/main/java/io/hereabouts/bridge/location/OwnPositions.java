@@ -1,10 +1,10 @@
 package io.hereabouts.bridge.location;
 
-import io.hereabouts.runtime.publish.EntityPlaces;
-import io.hereabouts.runtime.publish.EntityPoints;
-import io.hereabouts.runtime.publish.RecentFixes;
-import io.hereabouts.runtime.state.Position;
-import io.hereabouts.runtime.state.Positions;
+import io.hereabouts.cluster.publish.EntityPlaces;
+import io.hereabouts.cluster.publish.EntityPoints;
+import io.hereabouts.cluster.publish.RecentFixes;
+import io.hereabouts.cluster.state.Position;
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;

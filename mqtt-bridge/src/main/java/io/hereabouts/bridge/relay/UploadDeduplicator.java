@@ -1,6 +1,6 @@
 package io.hereabouts.bridge.relay;
 
-import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.schemas.avro.UploadWatermark;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;

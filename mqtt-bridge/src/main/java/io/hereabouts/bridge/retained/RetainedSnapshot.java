@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.delivery.Watermarks;
+import io.hereabouts.cluster.session.SubscriptionCodec;
 import io.hereabouts.model.text.Sha256;
-import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.subscription.Subscription;

@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.share.Rendezvous;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import java.time.Duration;
 import java.util.ArrayList;

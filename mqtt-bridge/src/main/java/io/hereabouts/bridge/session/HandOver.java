@@ -4,7 +4,7 @@ import io.hereabouts.bridge.runtime.EdgeMetrics;
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.session.SessionState.Transition;
 import io.hereabouts.bridge.will.Wills;
-import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredClaim;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.SessionKey;

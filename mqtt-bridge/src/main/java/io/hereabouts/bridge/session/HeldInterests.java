@@ -2,8 +2,8 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.subscription.Subscriptions;
-import io.hereabouts.runtime.session.StoredClaim;
-import io.hereabouts.runtime.session.SubscriptionCodec;
+import io.hereabouts.cluster.session.StoredClaim;
+import io.hereabouts.cluster.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.StoredQueue;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;

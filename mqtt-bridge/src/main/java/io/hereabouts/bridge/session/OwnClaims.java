@@ -2,7 +2,7 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
 import io.hereabouts.bridge.runtime.RunId;
-import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.InstantSource;
 import java.util.Collection;

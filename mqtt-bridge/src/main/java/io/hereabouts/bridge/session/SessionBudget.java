@@ -2,10 +2,10 @@ package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.bridge.will.ClientWill;
+import io.hereabouts.cluster.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.ops.SharedBudget;
-import io.hereabouts.runtime.session.StoredClaim;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.Will;

@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.runtime.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredClaim;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -14,7 +14,7 @@ import io.hereabouts.bridge.runtime.SessionListener;
 import io.hereabouts.bridge.shared.SharedSubscriptions;
 import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.bridge.will.Wills;
-import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.cluster.session.StoredSessions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

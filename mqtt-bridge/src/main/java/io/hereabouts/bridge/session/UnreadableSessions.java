@@ -1,8 +1,8 @@
 package io.hereabouts.bridge.session;
 
 import io.hereabouts.bridge.runtime.Peers;
-import io.hereabouts.runtime.session.StoredClaim;
-import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.cluster.session.StoredClaim;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;

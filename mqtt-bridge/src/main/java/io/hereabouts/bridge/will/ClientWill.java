@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.will;
 
+import io.hereabouts.cluster.session.StoredClaim;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.session.StoredClaim;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.StoredAdmission;
 import io.hereabouts.schemas.avro.Will;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.hereabouts.bridge.runtime.CompactedTopicWriter;
 import io.hereabouts.bridge.runtime.EdgeProducer;
+import io.hereabouts.cluster.lease.EdgesLog;
+import io.hereabouts.cluster.lease.RemovalPhase;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.lease.EdgesLog;
-import io.hereabouts.runtime.lease.RemovalPhase;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.kafka.Keys;

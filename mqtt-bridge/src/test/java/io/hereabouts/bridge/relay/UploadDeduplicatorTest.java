@@ -2,7 +2,7 @@ package io.hereabouts.bridge.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.runtime.session.StoredSessions;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.schemas.kafka.SessionKey;
 import java.time.Instant;
 import java.time.InstantSource;

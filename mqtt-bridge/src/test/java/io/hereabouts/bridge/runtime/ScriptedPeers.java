@@ -1,7 +1,7 @@
 package io.hereabouts.bridge.runtime;
 
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.EdgeCheckpoint;
 import io.hereabouts.schemas.kafka.SessionKey;
 import io.hereabouts.schemas.record.Framing;

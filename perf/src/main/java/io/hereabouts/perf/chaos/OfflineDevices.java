@@ -2,6 +2,7 @@ package io.hereabouts.perf.chaos;
 
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import io.hereabouts.bridge.delivery.ParkedRecords;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.perf.harness.MeasurementException;
@@ -9,7 +10,6 @@ import io.hereabouts.perf.harness.MqttClients;
 import io.hereabouts.perf.harness.Result;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.hereabouts.perf.e2e;
 
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.perf.harness.MeasurementException;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.TrackerTopics;

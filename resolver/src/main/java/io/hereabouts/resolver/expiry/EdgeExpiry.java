@@ -1,11 +1,11 @@
 package io.hereabouts.resolver.expiry;
 
+import io.hereabouts.cluster.lease.EdgeRegistry;
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.lease.EdgeRegistry;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,17 +1,17 @@
 package io.hereabouts.resolver.expiry;
 
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
+import io.hereabouts.cluster.lease.EdgeRegistry.Removal;
+import io.hereabouts.cluster.lease.EdgesLog;
+import io.hereabouts.cluster.lease.RemovalPhase;
+import io.hereabouts.cluster.session.OrphanedSessionCleanup;
+import io.hereabouts.cluster.session.StoredSessions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.StoredInterest;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
-import io.hereabouts.runtime.lease.EdgeRegistry.Removal;
-import io.hereabouts.runtime.lease.EdgesLog;
-import io.hereabouts.runtime.lease.RemovalPhase;
-import io.hereabouts.runtime.session.OrphanedSessionCleanup;
-import io.hereabouts.runtime.session.StoredSessions;
 import io.hereabouts.schemas.avro.SessionClaim;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.kafka.Generations;

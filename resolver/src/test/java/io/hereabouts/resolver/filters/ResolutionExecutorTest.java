@@ -2,9 +2,9 @@ package io.hereabouts.resolver.filters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.world.RecentPositions;

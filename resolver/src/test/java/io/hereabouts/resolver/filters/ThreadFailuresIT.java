@@ -3,6 +3,7 @@ package io.hereabouts.resolver.filters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.hereabouts.cluster.state.Positions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.resolver.TestCity;
@@ -12,7 +13,6 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.state.Positions;
 import io.hereabouts.schemas.avro.InterestRequest;
 import io.hereabouts.schemas.avro.Resolved;
 import io.hereabouts.schemas.kafka.Keys;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.testkit.process.ChildProcess;

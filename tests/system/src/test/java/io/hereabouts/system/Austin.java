@@ -2,6 +2,7 @@ package io.hereabouts.system;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
@@ -11,7 +12,6 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.process.Background;

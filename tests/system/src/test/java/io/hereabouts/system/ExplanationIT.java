@@ -2,6 +2,7 @@ package io.hereabouts.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.cluster.session.SubscriptionCodec;
 import io.hereabouts.console.explain.Explanation;
 import io.hereabouts.edgeapi.ClientInfo;
 import io.hereabouts.edgeapi.Diagnosis;
@@ -14,7 +15,6 @@ import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.router.RouterConfig;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.session.SubscriptionCodec;
 import io.hereabouts.schemas.avro.EdgeLease;
 import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.SessionClaim;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.runtime.expansion.PartitionExpansion;
+import io.hereabouts.cluster.expansion.PartitionExpansion;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;

@@ -8,11 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.system.Town.Arrival;
 import io.hereabouts.system.Town.Message;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.runtime.expansion.PartitionExpansion;
+import io.hereabouts.cluster.expansion.PartitionExpansion;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.Started;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.hereabouts.cli.launcher.EmbeddedKafka;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cluster.state.StateFollower;
 import io.hereabouts.connectors.UserTopic;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.connectors.source.kafka.KafkaSourceConfig;
@@ -23,7 +24,6 @@ import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
-import io.hereabouts.runtime.state.StateFollower;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.record.Framing;

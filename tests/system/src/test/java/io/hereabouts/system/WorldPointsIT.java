@@ -8,12 +8,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import io.hereabouts.cli.launcher.Wiring;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;

@@ -1,7 +1,7 @@
 package io.hereabouts.tracker.time;
 
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
 import io.hereabouts.schemas.avro.UptimePeriod;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.hereabouts.tracker.time;
 
+import io.hereabouts.cluster.lease.EdgeEvent;
+import io.hereabouts.cluster.lease.EdgeRegistry;
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
-import io.hereabouts.runtime.lease.EdgeEvent;
-import io.hereabouts.runtime.lease.EdgeRegistry;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.avro.UptimeCheckpoint;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.hereabouts.runtime.expansion.StateMigration;
+import io.hereabouts.cluster.expansion.StateMigration;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.mqtt.TrackerTopics;

@@ -2,8 +2,8 @@ package io.hereabouts.tracker.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.cluster.lease.EdgeRegistry.Lease;
 import io.hereabouts.model.interest.EdgeId;
-import io.hereabouts.runtime.lease.EdgeRegistry.Lease;
 import io.hereabouts.schemas.avro.UptimePeriod;
 import java.util.List;
 import org.junit.jupiter.api.Test;

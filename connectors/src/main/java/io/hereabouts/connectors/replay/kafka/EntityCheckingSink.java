@@ -1,9 +1,9 @@
 package io.hereabouts.connectors.replay.kafka;
 
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.DaemonThreads;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 /**
  * Writes replayed publications directly to Kafka. Start with
- * {@link io.hereabouts.runtime.publish.KafkaPublicationSink}.
+ * {@link io.hereabouts.cluster.publish.KafkaPublicationSink}.
  */
 @NullMarked
 package io.hereabouts.connectors.replay.kafka;

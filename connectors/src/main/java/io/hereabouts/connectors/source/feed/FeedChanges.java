@@ -1,13 +1,13 @@
 package io.hereabouts.connectors.source.feed;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.replay.RecordMapper.Mapped;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.json.JsonMappers;

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedListing;
@@ -20,7 +21,6 @@ import io.hereabouts.runtime.fetch.PagesInMemory;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.runtime.ops.Dependency;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.micrometer.core.instrument.Counter;

@@ -1,12 +1,12 @@
 package io.hereabouts.connectors.source.feed;
 
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.Connector;
 import io.hereabouts.connectors.ConnectorConfig;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.RowMapping;
 import io.hereabouts.rules.store.RulesFollower;
 import io.hereabouts.runtime.fetch.HttpResource;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

@@ -1,6 +1,8 @@
 package io.hereabouts.connectors.source.feed;
 
 import com.google.common.collect.Maps;
+import io.hereabouts.cluster.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.replay.FeedListing;
 import io.hereabouts.connectors.replay.RecordMapper;
@@ -9,8 +11,6 @@ import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.kafka.TopicReader;
-import io.hereabouts.runtime.publish.PublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;

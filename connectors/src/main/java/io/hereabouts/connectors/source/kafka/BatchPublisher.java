@@ -1,5 +1,7 @@
 package io.hereabouts.connectors.source.kafka;
 
+import io.hereabouts.cluster.publish.PublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.ConnectorException;
 import io.hereabouts.connectors.DeadLetterWriter;
 import io.hereabouts.connectors.RecordSender;
@@ -7,8 +9,6 @@ import io.hereabouts.connectors.replay.RecordMapper;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Bad;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Good;
 import io.hereabouts.connectors.source.kafka.SourceRecords.Tombstone;
-import io.hereabouts.runtime.publish.PublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;

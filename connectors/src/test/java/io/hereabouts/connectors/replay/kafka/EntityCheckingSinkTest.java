@@ -2,9 +2,9 @@ package io.hereabouts.connectors.replay.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.TopicCatalogue;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
@@ -15,8 +17,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
-import io.hereabouts.runtime.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generations;

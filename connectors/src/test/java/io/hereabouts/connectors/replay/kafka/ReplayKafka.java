@@ -1,5 +1,6 @@
 package io.hereabouts.connectors.replay.kafka;
 
+import io.hereabouts.cluster.publish.KafkaPublicationSink;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
 import io.hereabouts.connectors.replay.ReplayConfig;
@@ -7,7 +8,6 @@ import io.hereabouts.connectors.replay.ReplayProgress;
 import io.hereabouts.connectors.replay.ReplayReport;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
-import io.hereabouts.runtime.publish.KafkaPublicationSink;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.testkit.kafka.TestKafka;

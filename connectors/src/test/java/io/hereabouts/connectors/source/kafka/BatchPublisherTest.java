@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.connectors.RegistryClient;
 import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.runtime.publish.PublicationSink;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;

@@ -1,12 +1,12 @@
 package io.hereabouts.rules.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.rules.device.CoveredRules;
 import io.hereabouts.rules.store.RulesStatus.Follower;
 import io.hereabouts.rules.webhook.WebhookStatus;
 import io.hereabouts.runtime.kafka.ConsumerGroups;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.lease.EdgesLog;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.status.RuleProblem;

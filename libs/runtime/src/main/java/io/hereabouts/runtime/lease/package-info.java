@@ -1,8 +1,0 @@
-/**
- * The leases of the edges in the Kafka topic {@code edges}, which tell every process which edges are alive. Start
- * reading at {@code EdgesLog}.
- */
-@NullMarked
-package io.hereabouts.runtime.lease;
-
-import org.jspecify.annotations.NullMarked;

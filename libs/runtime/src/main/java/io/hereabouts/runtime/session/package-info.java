@@ -1,8 +1,0 @@
-/**
- * Interprets the Kafka topic {@code sessions}, in which edges store MQTT sessions, and decides which edge owns each
- * client id. Start reading at {@link io.hereabouts.runtime.session.StoredSessions}.
- */
-@NullMarked
-package io.hereabouts.runtime.session;
-
-import org.jspecify.annotations.NullMarked;
