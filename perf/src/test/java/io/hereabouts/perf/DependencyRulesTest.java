@@ -166,7 +166,7 @@ class DependencyRulesTest {
                     "io.hereabouts.perf..",
                     "io.hereabouts.testkit.postgis..")
             .and()
-            .haveNameNotMatching("io\\.hereabouts\\.runtime\\.publish\\.PointTable(\\$.*)?")
+            .haveNameNotMatching("io\\.hereabouts\\.cluster\\.publish\\.PointTable(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..", "com.zaxxer..", "org.flywaydb..");

@@ -62,7 +62,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     private static final Result CLEARED = new Result("", null, ReplayId.NONE);
 
     /** The last progress of a replayed result, and the time until which the result waits. */
-    private record Seen(ReplayProgress progress, long waitsUntil) {}
+    private record Seen(ContributingReplay progress, long waitsUntil) {}
 
     private final Supplier<Aggregates> current;
     private final int partitions;
@@ -177,9 +177,9 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
             }
             return;
         }
-        ReplayProgress progress = null;
+        ContributingReplay progress = null;
         if (ContributionKeys.isReplayed(key)) {
-            progress = new ReplayProgress();
+            progress = new ContributingReplay();
             scan(key, aggregate, progress::add);
             if (isBeingUndone(key, progress, now)) {
                 due.put(key, now);
@@ -225,7 +225,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
      * Returns whether a replay has recently lost members, and has sent nothing since. An undo reaches the members one
      * after the other, and a result of the remaining ones would bring the replay back.
      */
-    private boolean isBeingUndone(String key, ReplayProgress progress, long now) {
+    private boolean isBeingUndone(String key, ContributingReplay progress, long now) {
         Seen before = seen.get(key);
         long until = 0;
         if (before != null && !progress.hasArrivalAfter(before.progress)) {
@@ -250,7 +250,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
     }
 
-    private Tally read(String key, Aggregate aggregate, @Nullable ReplayProgress progress) {
+    private Tally read(String key, Aggregate aggregate, @Nullable ContributingReplay progress) {
         Tally found = new Tally(aggregate, progress);
         scan(key, aggregate, found::add);
         return found;

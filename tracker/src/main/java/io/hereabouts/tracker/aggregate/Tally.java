@@ -30,7 +30,7 @@ final class Tally {
     record Result(String payload, @Nullable Long replayedAt, String replay) {}
 
     private final Aggregate aggregate;
-    private final @Nullable ReplayProgress progress;
+    private final @Nullable ContributingReplay progress;
     private final int digest;
     private final List<DoubleSummaryStatistics> values = new ArrayList<>();
     private final List<DoubleSummaryStatistics> weights = new ArrayList<>();
@@ -39,7 +39,7 @@ final class Tally {
     private boolean isMixed;
 
     /** @param progress null for the live result */
-    Tally(Aggregate aggregate, @Nullable ReplayProgress progress) {
+    Tally(Aggregate aggregate, @Nullable ContributingReplay progress) {
         this.progress = progress;
         this.aggregate = aggregate;
         this.digest = aggregate.rule().digest();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the replay that has last sent a value to a place, and the event time that it has reached there. The replayed
  * result of the place belongs to that replay and that time. Not thread-safe.
  */
-final class ReplayProgress {
+final class ContributingReplay {
 
     private static final Comparator<Contribution> BY_ARRIVAL =
             Comparator.comparingLong(Contribution::getArrival).thenComparingLong(Contribution::getTime);
@@ -37,12 +37,12 @@ final class ReplayProgress {
         return times.getOrDefault(replay(), 0L);
     }
 
-    boolean hasArrivalAfter(ReplayProgress earlier) {
+    boolean hasArrivalAfter(ContributingReplay earlier) {
         return last != null && (earlier.last == null || last.getArrival() > earlier.last.getArrival());
     }
 
     /** Returns whether some members of the same replay are gone, but not all. */
-    boolean hasFewerMembersThan(ReplayProgress earlier) {
+    boolean hasFewerMembersThan(ContributingReplay earlier) {
         int left = members.getOrDefault(earlier.replay(), 0);
         return left > 0 && left < earlier.members.getOrDefault(earlier.replay(), 0);
     }
