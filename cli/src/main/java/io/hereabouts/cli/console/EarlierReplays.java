@@ -16,6 +16,7 @@ import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -71,11 +72,15 @@ public final class EarlierReplays {
             return topic.equals(other.topic) && other.fields.containsAll(fields);
         }
 
-        /** A copy has added or removed columns. Files that only share a column, such as a quality, are no copies. */
+        /**
+         * A copy has added, removed or renamed columns. Files with different topic names that only share a column, such
+         * as a quality, are no copies.
+         */
         boolean hasSameReadings(Shape other) {
             Set<String> own = readings();
             Set<String> others = other.readings();
-            return !own.isEmpty() && !others.isEmpty() && (own.containsAll(others) || others.containsAll(own));
+            return !Collections.disjoint(own, others)
+                    && (topic.equals(other.topic) || own.containsAll(others) || others.containsAll(own));
         }
 
         /** Every guessed payload has the field {@code time}, which is no reading. */

@@ -55,6 +55,13 @@ class GuessedCorrectionTest {
     }
 
     @Test
+    void shouldRefuseACorrectionWithARenamedColumn() throws IOException {
+        assertThat(replay("march.csv", "cars;kmh", 200, row("march/TE1", true, "speed':7,'cars")))
+                .contains("nothing was published", "the fields time, cars, kmh.")
+                .doesNotContain(PASSED);
+    }
+
+    @Test
     void shouldAcceptRowsThatReplaceEarlierRows() throws IOException {
         assertThat(replay("march.csv", "cars", 200, row("other/TE1", true, "cars") + "," + EARLIER))
                 .contains(PASSED);

@@ -95,6 +95,7 @@ public final class RetainedRoutes {
         if (replay != null && !ReplayId.isValid(replay)) {
             throw new HttpStatusException(400, "replay: expected the id of a replay, such as readings-5f3a9c01");
         }
+        // The filter # matches no topic name with $, so the retained results and alarms stay with the trackers.
         TopicFilter filter = replay == null || query.containsKey("filter") ? filter(query) : TopicFilter.parse("#");
         try {
             publishing.checkAvailable(1);
