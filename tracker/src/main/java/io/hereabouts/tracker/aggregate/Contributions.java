@@ -39,6 +39,12 @@ public final class Contributions {
         /** Returns the {@link ReplayId} of a replayed value. */
         String replayOf(Measured value);
 
+        /**
+         * Returns the member with only the values of each replay, the most recently active replay first. The list is
+         * empty if the values are live. An entity's only replay may have no values here.
+         */
+        List<Member> byReplay();
+
         /** Returns the ids of a collection's geofences that contain the entity's position. */
         List<String> geofences(String collection);
 
@@ -133,9 +139,33 @@ public final class Contributions {
         return ContributionKeys.isReplayed(source) ? replayed : live;
     }
 
+    /** A replay of other readings leaves the contribution to the last replay whose values the aggregate reads. */
+    private Member contributorOf(String source, Aggregate aggregate) {
+        Member member = memberOf(source);
+        List<Member> replays = member.byReplay();
+        if (replays.size() < 2 || isRead(replays.getFirst(), aggregate)) {
+            return member;
+        }
+        return replays.stream()
+                .skip(1)
+                .filter(each -> isRead(each, aggregate))
+                .findFirst()
+                .orElse(member);
+    }
+
+    private boolean isRead(Member member, Aggregate aggregate) {
+        Values read = member.values().onTopics(aggregate.rule().topic()::matches);
+        return !read.payloads().isEmpty() && aggregate.values().reads(inputOf(member, read, aggregate.rule()));
+    }
+
+    /** The properties are read first, because CEL would turn an outage of the world model into a missing value. */
+    private ValuesInput inputOf(Member member, Values values, AggregateRule rule) {
+        return new ValuesInput(values, entity, rule.readsProperties() ? member.properties() : Map.of());
+    }
+
     private @Nullable SentContribution compute(String source, Aggregate aggregate, Uptime uptime) {
         AggregateRule rule = aggregate.rule();
-        Member member = memberOf(source);
+        Member member = contributorOf(source, aggregate);
         if (member.values().payloads().isEmpty()) {
             return null;
         }
@@ -149,7 +179,7 @@ public final class Contributions {
         long expiredUntil =
                 (before != null && before.getMaxAge() == rule.maxAgeMillis()) ? before.getExpiredUntil() : 0;
         MaxAge maxAge = new MaxAge(rule.maxAgeMillis(), ContributionKeys.isReplayed(source), expiredUntil)
-                .after(timesOf(member, rule), uptime);
+                .after(timesOf(memberOf(source), rule), uptime);
         ByteBuffer value = ByteBuffer.wrap(Framing.encode(evaluate(member, aggregate, maxAge)));
         SentContribution after = new SentContribution(source, places, value, maxAge.millis, maxAge.expiredUntil);
         boolean fits = (before != null && before.getPlaces().equals(places))
@@ -160,7 +190,17 @@ public final class Contributions {
     /** Returns the times whose age can change what a member contributes. */
     private static Stream<Measured> timesOf(Member member, AggregateRule rule) {
         Values read = member.values().onTopics(rule.topic()::matches);
-        return rule.fields().isEmpty() ? Stream.concat(read.times(), Stream.of(member.age(read))) : read.times();
+        Stream<Measured> times =
+                rule.fields().isEmpty() ? Stream.concat(read.times(), Stream.of(member.age(read))) : read.times();
+        List<Member> replays = member.byReplay();
+        return replays.size() < 2
+                ? times
+                : Stream.concat(
+                        times,
+                        replays.stream()
+                                .flatMap(each -> each.values()
+                                        .onTopics(rule.topic()::matches)
+                                        .times()));
     }
 
     private Contribution evaluate(Member member, Aggregate aggregate, MaxAge maxAge) {
@@ -170,12 +210,8 @@ public final class Contributions {
         boolean isRecent = rule.fields().isEmpty()
                 ? !read.payloads().isEmpty() && maxAge.isFresh(member.age(read))
                 : !fresh.payloads().isEmpty();
-        Optional<List<Double>> values = Optional.empty();
-        if (isRecent) {
-            // The properties are read first, because CEL would turn an outage of the world model into a missing value.
-            Map<String, String> properties = rule.readsProperties() ? member.properties() : Map.of();
-            values = aggregate.values().of(new ValuesInput(fresh, entity, properties));
-        }
+        Optional<List<Double>> values =
+                isRecent ? aggregate.values().of(inputOf(member, fresh, rule)) : Optional.empty();
         Optional<Measured> lastReplayed =
                 maxAge.isReplayed ? read.times().max(Comparator.comparingLong(Measured::arrival)) : Optional.empty();
         return new Contribution(
@@ -185,7 +221,11 @@ public final class Contributions {
                 values.isPresent() || maxAge.isReplayed ? read.newestTime().orElse(0) : 0,
                 values.orElse(List.of()),
                 lastReplayed.map(member::replayOf).orElse(ReplayId.NONE),
-                lastReplayed.map(Measured::arrival).orElse(0L));
+                // Without an arrival, other readings cannot give their replay the result of the place.
+                lastReplayed
+                        .filter(_ -> values.isPresent() || isRead(member, aggregate))
+                        .map(Measured::arrival)
+                        .orElse(0L));
     }
 
     private void replace(String source, @Nullable SentContribution after) {

@@ -61,6 +61,14 @@ public final class MemberValues {
         return reports ? Optional.of(values) : Optional.empty();
     }
 
+    /** Returns whether the filter and any field can be evaluated, whatever the filter says. Counts no failure. */
+    boolean reads(ValuesInput all) {
+        ContentFilter filter = rule.filter();
+        return (filter == null || all.test(filter) != Verdict.FAILED)
+                && (rule.fields().isEmpty()
+                        || rule.fields().stream().anyMatch(field -> !Double.isNaN(all.evaluate(field.value()))));
+    }
+
     private static String describe(StateNumber number, ValuesInput member) {
         return number.describeFailure(member.newest()) + "; expected a number";
     }

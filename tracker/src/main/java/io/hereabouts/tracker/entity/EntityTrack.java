@@ -1,9 +1,11 @@
 package io.hereabouts.tracker.entity;
 
+import com.google.common.collect.Lists;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.rules.event.SilenceRule;
+import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.CollectionTrack;
 import io.hereabouts.schemas.avro.CollectionVisit;
 import io.hereabouts.schemas.avro.EntityState;
@@ -325,12 +327,29 @@ public final class EntityTrack {
 
         private final boolean isReplayed;
 
+        /** The replay to whose values and trip the state is limited; null for none. */
+        private final @Nullable AppliedReplay only;
+
         AsMember(boolean isReplayed) {
             this.isReplayed = isReplayed;
+            this.only = null;
+        }
+
+        AsMember(AppliedReplay only) {
+            this.isReplayed = true;
+            this.only = only;
+        }
+
+        @Override
+        public List<Contributions.Member> byReplay() {
+            return isReplayed ? Lists.transform(replays.toRecords().reversed(), AsMember::new) : List.of();
         }
 
         @Override
         public Values values() {
+            if (only != null) {
+                return new Values(only.getOwnPayloads());
+            }
             if (isReplayed) {
                 return replays.valuesOfActive().onTopics(topic -> !TrackerTopics.isAggregate(topic));
             }
@@ -364,7 +383,7 @@ public final class EntityTrack {
             if (!isReplayed) {
                 return where.live().fix();
             }
-            ReplayedTrip trip = replays.tripOfActive();
+            ReplayedTrip trip = only == null || only.getOwnTrip() == null ? replays.tripOfActive() : only.getOwnTrip();
             return trip == null ? null : trip.getFix();
         }
 

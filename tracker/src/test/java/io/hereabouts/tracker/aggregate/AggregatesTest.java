@@ -383,9 +383,13 @@ class AggregatesTest {
     }
 
     private void replayFree(String replay, String garage, int second, int free) throws Exception {
+        replay(replay, garage, second, "parking/state", "{\"free\": " + free + "}");
+    }
+
+    private void replay(String replay, String garage, int second, String topic, String payload) throws Exception {
         tracker.publish(
                 garage,
-                tracker.message("parking/state", "{\"free\": " + free + "}")
+                tracker.message(topic, payload)
                         .setEventTime(REPLAYED_DAY + second * 1_000L)
                         .setUserProperties(ReplayedProperty.marks(replay, UserPropertyNames.DEFAULT)));
         pass(20);
@@ -428,6 +432,36 @@ class AggregatesTest {
         tracker.undo("a");
         pass(20);
         assertThat(retained).containsEntry("district/west", "{members:2,reporting:0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"parking/state", "parking/battery"})
+    void shouldGiveNoResultToAReplayOfOtherReadings(String topic) throws Exception {
+        tracker.useRules(PARKING);
+        pass(10);
+        replayFree("a", "garage/1", 0, 381);
+        replayFree("a", "garage/1", 120, 5);
+        for (int second : List.of(0, 120, 180)) {
+            replay("c", "garage/1", second, topic, "{\"volts\": 3}");
+            replay("c", "garage/2", second, topic, "{\"volts\": 3}");
+        }
+
+        assertThat(replayedResults())
+                .containsExactly("a 0 {free:381,members:2,reporting:1}", "a 120 {free:5,members:2,reporting:1}");
+
+        pass(600);
+        assertThat(retained).containsEntry("district/west", "{members:2,reporting:0}");
+    }
+
+    @Test
+    void shouldLetACorrectionTakeAMemberOutOfTheFilter() throws Exception {
+        tracker.useRules(PARKING + "    filter: payload.free > 0\n");
+        pass(10);
+        replayFree("a", "garage/1", 0, 381);
+        replayFree("a", "garage/2", 0, 10);
+        replayFree("b", "garage/1", 0, 0);
+
+        assertThat(replayedResults()).last().isEqualTo("b 0 {free:10,members:2,reporting:1}");
     }
 
     @Test
