@@ -33,14 +33,20 @@ final class ReplayStarts {
     Start of(long replay) throws SQLException {
         Optional<Start> start = known.get(replay);
         if (start == null) {
-            Select select = new Select("min(first_time), min(began)", "replay_periods")
-                    .where("replay = ?", replay)
-                    .then("GROUP BY replay");
-            start = sql.list(select, row -> new Start(sql.time(row, 1), sql.time(row, 2))).stream()
-                    .findAny();
+            Instant first = minimum("first_time", replay);
+            Instant began = minimum("began", replay);
+            start = first == null || began == null ? Optional.empty() : Optional.of(new Start(first, began));
             known.put(replay, start);
         }
         return start.orElse(null);
+    }
+
+    /** SQLite finds a minimum in an index only if the query asks for nothing else. */
+    private @Nullable Instant minimum(String column, long replay) throws SQLException {
+        Select select = new Select("min(" + column + ")", "replay_periods").where("replay = ?", replay);
+        return sql.list(select, row -> Optional.ofNullable(sql.optionalTime(row, 1)))
+                .getFirst()
+                .orElse(null);
     }
 
     /** Returns the earlier of an event time and the start of a replay. */

@@ -2,8 +2,12 @@ package io.hereabouts.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import java.sql.Connection;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConnection;
@@ -22,9 +26,34 @@ class SqliteCorrectionTest extends CorrectionContract {
         assertThat(stepsOfOneBatch(800)).isLessThan(ofShort * 3 / 2);
     }
 
-    /** Counts the steps of SQLite's virtual machine, which include the rows that a search passes over. */
+    @Test
+    void shouldFindTheStartOfAReplayWithoutReadingAllOfItsEntities() throws Exception {
+        long ofFew = stepsToFindStart(10);
+        clear();
+
+        assertThat(stepsToFindStart(1_000)).isLessThan(ofFew * 3 / 2);
+    }
+
+    private long stepsToFindStart(int entities) throws Exception {
+        List<Change.Period> periods = IntStream.range(0, entities)
+                .mapToObj(each -> new Change.Period(
+                        "sensor/" + each,
+                        new ReplayPeriod("a", 5_000 - each, 5_000, 7_000 + each, 1, false, List.of(), List.of()),
+                        Instant.EPOCH))
+                .toList();
+        history.database.write(sql -> ReplayPeriods.store(sql, periods));
+        var start = new ReplayStarts.Start(Instant.ofEpochMilli(5_001 - entities), Instant.ofEpochMilli(7_000));
+        return stepsOf(sql ->
+                assertThat(new ReplayStarts(sql).of(ReplayTable.keyOf("a"))).isEqualTo(start));
+    }
+
     private long stepsOfOneBatch(int visits) throws Exception {
         replayLongTripAndItsStart(visits);
+        return stepsOf(sql -> continueLongTrip(sql, visits));
+    }
+
+    /** Counts the steps of SQLite's virtual machine, which include the rows that a search passes over. */
+    private long stepsOf(HistoryDatabase.Update work) throws Exception {
         var steps = new AtomicLong();
         history.database.write(sql -> {
             Connection connection = sql.connection().unwrap(SQLiteConnection.class);
@@ -36,7 +65,7 @@ class SqliteCorrectionTest extends CorrectionContract {
                 }
             });
             try {
-                continueLongTrip(sql, visits);
+                work.run(sql);
             } finally {
                 ProgressHandler.clearHandler(connection);
             }

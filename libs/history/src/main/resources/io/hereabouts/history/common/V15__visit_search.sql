@@ -16,3 +16,8 @@ CREATE INDEX replaced_alarms ON replaced_events (entity, time) WHERE replayed AN
 -- Lets a page of visits begin at its cursor, without sorting the table. The entity lets a search for a prefix pass
 -- over other visits without reading their rows.
 CREATE INDEX visits_by_start ON visits (entered, id, entity);
+
+-- Each batch with results of aggregates asks where their replay begins; see ReplayStarts.
+DROP INDEX replay_periods_by_replay;
+CREATE INDEX replay_periods_by_start ON replay_periods (replay, first_time);
+CREATE INDEX replay_periods_by_arrival ON replay_periods (replay, began);
