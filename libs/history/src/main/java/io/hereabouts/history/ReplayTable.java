@@ -6,12 +6,15 @@ import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -77,15 +80,38 @@ final class ReplayTable {
                 requested);
     }
 
-    /** Returns the replayed messages that no later request has undone. */
+    /**
+     * Returns the replays that have sent no message since their undo. A result of such a replay was computed before
+     * the undo reached the members of its place.
+     */
+    static Set<Long> ended(Sql sql) throws SQLException {
+        Select ended = new Select("replay", "replays")
+                .where("replay <> ? AND last_arrived <= undone", NO_ID)
+                .where("NOT EXISTS (SELECT 1 FROM replay_periods p"
+                        + " WHERE p.replay = replays.replay AND p.messages > 0 AND p.arrived > replays.undone)");
+        return new HashSet<>(sql.list(ended, row -> row.getLong(1)));
+    }
+
+    /** Returns the replayed messages that no later request has undone, without results of {@link #ended} replays. */
     static List<Message> withoutUndone(Sql sql, List<Message> messages) throws SQLException {
         Map<Long, Instant> undone = new HashMap<>();
         sql.scan(new Select("replay, undone", "replays").where("undone IS NOT NULL"), row -> {
             undone.put(row.getLong(1), sql.time(row, 2));
             return true;
         });
-        return messages.stream()
+        List<Message> later = messages.stream()
                 .filter(message -> message.arrived().isAfter(undone.getOrDefault(message.replay(), Instant.MIN)))
+                .toList();
+        if (later.stream().noneMatch(message -> undone.containsKey(message.replay()))) {
+            return later;
+        }
+        Set<Long> ended = ended(sql);
+        later.stream()
+                .filter(each -> !TrackerTopics.isAggregate(each.topic()))
+                .map(Message::replay)
+                .forEach(ended::remove);
+        return later.stream()
+                .filter(message -> !ended.contains(message.replay()))
                 .toList();
     }
 

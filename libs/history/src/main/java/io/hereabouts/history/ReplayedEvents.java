@@ -50,7 +50,7 @@ final class ReplayedEvents {
         List<Event> events = new ArrayList<>();
         SetMultimap<String, Long> replays = HashMultimap.create();
         Map<String, Range<Instant>> changed = new TreeMap<>();
-        for (Change change : changes) {
+        for (Change change : withoutEnded(sql, changes)) {
             if (change instanceof Period period) {
                 periods.put(ReplayPeriods.keyOf(period), period);
                 replays.put(period.entity(), ReplayTable.keyOf(period.details().replay()));
@@ -72,6 +72,26 @@ final class ReplayedEvents {
                 reconcile(sql, each.getKey(), replays.get(each.getKey()), each.getValue());
             }
         }
+    }
+
+    /** Leaves out the periods and events that the results of a replay cause after its undo. */
+    private static List<Change> withoutEnded(Sql sql, List<Change> changes) throws SQLException {
+        if (changes.stream().allMatch(each -> replayOf(each) == ReplayTable.NO_ID)) {
+            return changes;
+        }
+        Set<Long> ended = ReplayTable.ended(sql);
+        changes.stream()
+                .filter(each ->
+                        each instanceof Period period && period.details().messages() > 0)
+                .map(ReplayedEvents::replayOf)
+                .forEach(ended::remove);
+        return changes.stream().filter(each -> !ended.contains(replayOf(each))).toList();
+    }
+
+    private static long replayOf(Change change) {
+        return change instanceof Period period
+                ? ReplayTable.keyOf(period.details().replay())
+                : ((Event) change).replay();
     }
 
     /**

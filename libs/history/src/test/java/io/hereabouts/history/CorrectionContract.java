@@ -802,6 +802,40 @@ abstract class CorrectionContract {
         assertThat(events()).containsExactly("raised 15", "cleared 20");
     }
 
+    private void resultWithAlarm(String replay, int minute) {
+        result(replay, "flow", minute, "381");
+        long time = at(minute).toEpochMilli();
+        var ofPlace = new ReplayPeriod(replay, time, time, tick().toEpochMilli(), 0, false, List.of(), List.of());
+        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, ofPlace.toJson()));
+        event(replay, "raised", "site/1", minute, minute);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDropAResultThatFollowsTheUndoOfItsReplay(boolean lags) throws Exception {
+        period("a", 0, 60, /* hasFixes= */ false);
+        result("a", "flow", 30, "1");
+        undo("a");
+        if (!lags) {
+            assertThat(results()).isEmpty();
+        }
+        resultWithAlarm("a", 60);
+
+        assertThat(results()).isEmpty();
+        assertThat(events()).isEmpty();
+        assertThat(listed()).isEmpty();
+        assertThat(new HistoryCorrections(history.database).hasRecorded("a")).isFalse();
+
+        long last = at(20).toEpochMilli();
+        var ofMember = new ReplayPeriod("a", last, last, tick().toEpochMilli(), 1, false, List.of(), List.of());
+        events.add(now, "sensor/1", Publications.unlocated(ReplayPeriod.TOPIC, now, ofMember.toJson()));
+        resultWithAlarm("a", 20);
+
+        assertThat(results()).containsExactly("20 381");
+        assertThat(events()).containsExactly("raised 20");
+        assertThat(listed()).containsExactly("a");
+    }
+
     @Test
     void shouldKeepWhatAReplayOfOtherReadingsHasNotTested() throws Exception {
         period("a", 0, 60, true);
