@@ -35,10 +35,6 @@ public final class MqttSecurityOptions {
             description = "private key for --cert: unencrypted PKCS #8 in PEM format")
     private @Nullable Path key;
 
-    public CredentialOptions credentials() {
-        return credentials;
-    }
-
     public boolean isEncrypted() {
         return tls || authorities != null || certificate != null || key != null;
     }

@@ -58,15 +58,6 @@ final class ConsoleClient {
 
     private @Nullable HttpClient http;
 
-    /** Creates a mixin, whose options picocli fills in. */
-    ConsoleClient() {}
-
-    /** Creates a client for a command that has these options for another purpose, and has no {@code --console}. */
-    ConsoleClient(SettingsOptions options, CredentialOptions credentials) {
-        this.options = options;
-        this.credentials = credentials;
-    }
-
     /**
      * Sends a request to the console, and returns the JSON body of the response, or a missing node if there is no body.
      *

@@ -136,7 +136,8 @@ final class CorrectionCommands {
             name = "undo",
             description = {
                 "Removes the messages, events, visits and state that a replay has made.",
-                "What the replay has replaced comes back. Live data stays as it is. See docs/guides/replay.md."
+                "What the replay has replaced comes back, except retained messages. Live data stays as it is. See"
+                        + " docs/guides/replay.md."
             },
             footer = "hereabouts history undo readings-5f3a9c01 --yes")
     static final class Undo extends Deletion {

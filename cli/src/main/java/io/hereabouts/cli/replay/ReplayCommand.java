@@ -9,11 +9,11 @@ import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.RefusedRows;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
-import io.hereabouts.cli.console.EarlierReplays;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cluster.publish.KafkaPublicationSink;
 import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
+import io.hereabouts.connectors.replay.EarlierReplays;
 import io.hereabouts.connectors.replay.InvalidFileException;
 import io.hereabouts.connectors.replay.LineFormat;
 import io.hereabouts.connectors.replay.MappingGuess;
@@ -29,6 +29,7 @@ import io.hereabouts.connectors.replay.kafka.KnownEntities;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -40,10 +41,13 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,12 +142,9 @@ public final class ReplayCommand implements Callable<Integer> {
             return 0;
         }
         ReplayConfig config = replay.config(files, mapping());
-        if (isGuessed() && !dryRun && knowsConsole()) {
-            compareWithEarlierReplays(config);
-        }
         Thread self = Thread.currentThread();
         ShutdownHook shutdown = ShutdownHook.onSignal(self::interrupt);
-        try (PublicationSink sink = dryRun ? new DryRun() : sink(config.mapping())) {
+        try (PublicationSink sink = dryRun ? new DryRun() : sink(config)) {
             ReplayReport report = run(dryRun ? config.withPace(Pace.MAX) : config.withNames(names()), sink);
             print(report, sink);
             if (report.sent() == 0 && report.outside() > 0) {
@@ -169,25 +170,19 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    /** The default console need not belong to the system of another edge or another Kafka. */
-    private boolean knowsConsole() throws InvalidSettingsException {
-        if (mqtt != null) {
-            return false;
-        }
-        StackSettings settings = options.load();
-        return settings.kafka().bootstrapServers().isEmpty()
-                || settings.console().url().isPresent();
-    }
-
-    private void compareWithEarlierReplays(ReplayConfig config)
-            throws InputException, InvalidSettingsException, InterruptedException {
-        try {
-            new EarlierReplays(options, access.credentials()).requireReplaceable(config);
-        } catch (FailedException e) {
-            spec.commandLine()
-                    .getErr()
-                    .println("note: the rows were not compared with earlier replays, because these cannot be"
-                            + " read; that needs a console, and the permissions read-history and read-state");
+    private void compareWithEarlierReplays(ReplayConfig config, KafkaConnection kafka, TopicCatalogue topics)
+            throws InputException, FailedException, InterruptedException {
+        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
+            TopicCatalogue current = admin.currentCatalogue();
+            Optional<String> problem = EarlierReplays.problem(config, ids -> KnownEntities.states(kafka, current, ids));
+            if (problem.isPresent()) {
+                throw new InputException(
+                        "nothing was published, because the rows might be counted twice. " + problem.get());
+            }
+        } catch (KafkaException | ExecutionException | TimeoutException e) {
+            throw new FailedException("nothing was published, because the guess cannot be compared with earlier"
+                    + " replays: " + e.getMessage() + ". The comparison reads the changelog of the trackers in Kafka."
+                    + " To go on without it, save the mapping above, and give it as --mapping FILE.");
         } catch (InvalidFileException e) {
             throw new InputException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -254,7 +249,7 @@ public final class ReplayCommand implements Callable<Integer> {
         }
     }
 
-    private PublicationSink sink(RowMapping read)
+    private PublicationSink sink(ReplayConfig config)
             throws InputException, FailedException, InvalidSettingsException, SinkFailedException, InterruptedException,
                     ExecutionException {
         if (mqtt == null) {
@@ -263,6 +258,9 @@ public final class ReplayCommand implements Callable<Integer> {
             }
             StackSettings settings = options.load();
             TopicCatalogue topics = WorldAccess.topicsForWriting(settings);
+            if (isGuessed()) {
+                compareWithEarlierReplays(config, Settings.kafka(settings), topics);
+            }
             PublicationSink sink = KafkaPublicationSink.openLikeEdge(Settings.kafka(settings), topics, names());
             PrintWriter err = spec.commandLine().getErr();
             return new EntityCheckingSink(sink, Settings.kafka(settings), topics, warning -> {
@@ -276,6 +274,7 @@ public final class ReplayCommand implements Callable<Integer> {
                         "--mqtt and " + useless + " cannot be combined, because --mqtt does not connect to Kafka");
             }
         }
+        RowMapping read = config.mapping();
         if (read.qos() != 1) {
             throw new InputException(
                     "--mqtt publishes at QoS 1, but qos of --mapping " + mapping + " is " + read.qos());
@@ -283,6 +282,12 @@ public final class ReplayCommand implements Callable<Integer> {
         if (read.shared().hasTwoTimes()) {
             throw new InputException("--mqtt sends one time for a message and its position, but --mapping " + mapping
                     + " has both time and location.time; replay without --mqtt, or remove one of them");
+        }
+        if (isGuessed()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("note: --mqtt cannot compare the guess with earlier replays. If this file corrects one"
+                            + " that had another name or other columns, undo that replay, or its rows count too.");
         }
         try {
             return MqttPublicationSink.open(

@@ -2,8 +2,6 @@ package io.hereabouts.connectors.replay;
 
 import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
-import io.hereabouts.model.entity.EntityId;
-import io.hereabouts.model.topic.TopicName;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.mqtt.ReplayId;
@@ -12,10 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +37,6 @@ public final class Replay {
     private final String id;
     private final List<UserProperty> marks;
     private @Nullable Pacer pacer;
-
-    /** The message that a row of a file becomes. Its payload is JSON. */
-    public record Row(EntityId entity, TopicName topic, Instant time, String payload) {}
 
     private Replay(
             ReplayConfig config,
@@ -97,30 +90,6 @@ public final class Replay {
             }
             throw new ReplayFailedException("replay stopped: " + failure, replay.report(begun), cause);
         }
-    }
-
-    /**
-     * Returns up to {@code count} valid rows that are within the window and pass a test, in the order of the files.
-     * Sends nothing, and reports neither bad lines nor damaged files.
-     *
-     * @throws InvalidFileException if a file does not fit the mapping, or cannot be read
-     */
-    public static List<Row> firstRows(ReplayConfig config, Predicate<Row> isWanted, int count) throws IOException {
-        List<Row> first = new ArrayList<>();
-        for (int i = 0; i < config.files().size() && first.size() < count; i++) {
-            ReplayFile file = ReplayFile.of(config.files().get(i), i, config.mapping());
-            try (RowReader rows = new RowReader(file, config.mapping(), config.window(), RowReader.Listener.NONE)) {
-                for (ReplayedReading r = rows.next(); r != null && first.size() < count; r = rows.next()) {
-                    Row row = new Row(r.entity(), r.topic(), Instant.ofEpochMilli(r.eventTime()), r.payload());
-                    if (isWanted.test(row)) {
-                        first.add(row);
-                    }
-                }
-            } catch (DamagedFileException _) {
-                // The replay itself reports the file, and goes on with the others.
-            }
-        }
-        return first;
     }
 
     private static List<ReplayFile> checkFiles(ReplayConfig config) throws IOException {

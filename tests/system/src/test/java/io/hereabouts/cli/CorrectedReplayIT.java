@@ -171,7 +171,29 @@ final class CorrectedReplayIT {
                             .containsExactly("TE001"));
             assertThat(run("history undo --yes " + first).err()).contains("there is no replay");
             assertUndoClearsLeftovers(stack, first);
+            assertRenamedCorrectionIsRefused(stack);
         }
+    }
+
+    /** The replays know no console, their entity is live, and the corrected month is not the last one. */
+    private void assertRenamedCorrectionIsRefused(EmbeddedStack stack) throws Exception {
+        assertThat(guess(stack, "march.csv", "03").code()).isZero();
+        assertThat(guess(stack, "april.csv", "04").code()).isZero();
+        await().atMost(Duration.ofMinutes(1)).until(() -> replays().size() == 2);
+
+        CommandResult renamed = guess(stack, "corrected.csv", "03");
+
+        assertThat(renamed.code()).as(renamed.err()).isEqualTo(2);
+        assertThat(renamed.err()).contains("nothing was published", "history undo march-", "corrected/TE001");
+        assertThat(guess(stack, "march.csv", "03").code()).isZero();
+        assertThat(guess(stack, "may.csv", "05").code()).isZero();
+    }
+
+    private CommandResult guess(EmbeddedStack stack, String name, String month) throws Exception {
+        String rows = "id,time,cars,vans\nTE001,2024-MM-01T08:00Z,381,\nTE001,2024-MM-01T09:00Z,5,\n";
+        Path file = Files.writeString(directory.resolve(name), rows.replace("MM", month));
+        return CommandResult.of(
+                new String[] {"replay", file.toString(), "--entity={/id}", "--kafka=" + stack.kafkaServers()});
     }
 
     /** The retained message stands for one that an undo has left, because no edge was running. */

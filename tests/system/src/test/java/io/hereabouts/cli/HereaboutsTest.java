@@ -155,6 +155,15 @@ class HereaboutsTest {
     }
 
     @Test
+    void shouldSayThatAGuessIsNotComparedOverMqtt(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("corrected.csv"), "id,time,cars\nTE1,2024-03-04T08:00Z,281\n");
+
+        assertThat(run("replay", file.toString(), "--entity={/id}", "--mqtt=no-port"))
+                .isEqualTo(2);
+        assertThat(err.toString()).containsSubsequence("cannot compare the guess", "is not an address");
+    }
+
+    @Test
     void shouldNotReplayTheOwnTimeOfAFixOverMqtt(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("van.csv"), "sent,fixed,x\n1709280060,1709280000,13\n");
         Path mapping = Files.writeString(

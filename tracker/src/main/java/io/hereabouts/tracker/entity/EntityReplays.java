@@ -4,6 +4,7 @@ import io.hereabouts.schemas.avro.AlarmTrack;
 import io.hereabouts.schemas.avro.AppliedReplay;
 import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.ReplayedTrip;
+import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -46,9 +47,12 @@ final class EntityReplays {
     private final EntityValues values;
     private final EntityAlarms alarms;
     private List<AppliedReplay> replays;
+    private @Nullable Long unlistedSince;
 
-    EntityReplays(List<AppliedReplay> stored, EntityValues values, EntityAlarms alarms) {
-        this.replays = stored;
+    /** @param stored the stored state, or null for a new entity */
+    EntityReplays(@Nullable TrackedEntity stored, EntityValues values, EntityAlarms alarms) {
+        this.replays = stored == null ? List.of() : stored.getReplays();
+        this.unlistedSince = stored == null ? null : stored.getUnlistedSince();
         this.values = values;
         this.alarms = alarms;
     }
@@ -151,11 +155,18 @@ final class EntityReplays {
     }
 
     private void makeRoom() {
-        replays.subList(0, Math.max(0, replays.size() + 1 - RESTORABLE_REPLAYS))
-                .removeIf(replay -> replay.getReported() && !hasLeftState(replay));
+        replays.subList(0, Math.max(0, replays.size() + 1 - RESTORABLE_REPLAYS)).stream()
+                .filter(replay -> replay.getReported() && !hasLeftState(replay))
+                .toList()
+                .forEach(this::unlist);
         if (replays.size() == MAX_REPLAYS) {
-            replays.removeFirst();
+            unlist(replays.getFirst());
         }
+    }
+
+    private void unlist(AppliedReplay replay) {
+        remove(replay.getId());
+        unlistedSince = unlistedSince == null ? replay.getSince() : Math.min(unlistedSince, replay.getSince());
     }
 
     private static AppliedReplay begin(String id, long time, long arrival) {
@@ -266,6 +277,12 @@ final class EntityReplays {
                 replay.getHasFixes(),
                 alarms.namesOfAlarms(track -> !hasTested(replay, track)),
                 alarms.where().rules().undetectedEdges());
+    }
+
+    /** Returns the first event time of the replays that have had to make room; null if there are none. */
+    @Nullable
+    Long unlistedSince() {
+        return unlistedSince;
     }
 
     List<AppliedReplay> toRecords() {

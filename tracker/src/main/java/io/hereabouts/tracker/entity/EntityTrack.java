@@ -112,7 +112,7 @@ public final class EntityTrack {
         this.late = new LateTimeline(stored == null ? List.of() : stored.getLateMessages(), alarms);
         this.live = new LiveTimeline(
                 values, silence, alarms, late, stored == null ? null : stored.getWaitingFix(), this::emit);
-        this.replays = new EntityReplays(stored == null ? List.of() : stored.getReplays(), values, alarms);
+        this.replays = new EntityReplays(stored, values, alarms);
         this.replayed = new ReplayedTimeline(
                 values, alarms, replays, stored == null ? null : stored.getWaitingReplayedFix(), this::emit);
         this.contributions = new Contributions(
@@ -485,7 +485,8 @@ public final class EntityTrack {
                 live.waiting().toRecord(),
                 replayed.waiting().toRecord(),
                 fixSources,
-                replays.toRecords());
+                replays.toRecords(),
+                replays.unlistedSince());
     }
 
     /**

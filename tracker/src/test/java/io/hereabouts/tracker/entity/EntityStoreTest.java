@@ -40,7 +40,7 @@ class EntityStoreTest {
     private static TrackedEntity heardAt(long time) {
         return new TrackedEntity(
                 time, "", null, List.of(), List.of(), List.of(), 0L, true, null, List.of(), List.of(), List.of(),
-                List.of(), List.of(), List.of(), List.of(), false, null, null, -1L, List.of());
+                List.of(), List.of(), List.of(), List.of(), false, null, null, -1L, List.of(), null);
     }
 
     private void put(String entity, long time) {

@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.tracker.TrackerDriver;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -329,6 +331,25 @@ class RepeatedReplaysTest {
 
         assertThat(UTF_8.decode(van().getPayloads().getFirst().getPayload()).toString())
                 .isEqualTo("{\"day\":33,\"seats\":3}");
+    }
+
+    @Test
+    void shouldKeepTheFirstTimeOfTheReplaysThatLeaveTheList() throws Exception {
+        for (int day : List.of(2, 1, 3, 4, 5, 6, 7, 8, 9, 10, 11)) {
+            if (day == 9) {
+                assertThat(stored().getUnlistedSince()).isNull();
+            }
+            publish("day" + day, day * DAY, tracker.message("fleet/7", "{\"day\":" + day + "}"));
+            tracker.pass(Duration.ofSeconds(2));
+        }
+        undo("day11");
+
+        assertThat(stored().getReplays()).hasSize(7);
+        assertThat(stored().getUnlistedSince()).isEqualTo(EIGHT + DAY * 60_000L);
+    }
+
+    private TrackedEntity stored() throws Exception {
+        return Framing.decode(requireNonNull(tracker.stored().get("van/7")), TrackedEntity.class);
     }
 
     @Test
