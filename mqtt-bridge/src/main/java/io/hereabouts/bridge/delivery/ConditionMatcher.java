@@ -7,6 +7,7 @@ import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.model.geofence.Area;
+import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -131,6 +132,13 @@ final class ConditionMatcher {
             return false;
         }
         BooleanSupplier test = () -> conditions.areMet(message.location(), () -> content(message), findings);
+        return conditions.areCheap() ? test.getAsBoolean() : runWithinQuota(subscription, message, test);
+    }
+
+    /** Returns whether the subscription's areas cover a location that the message names, such as its next one. */
+    boolean covers(Subscription subscription, Message message, @Nullable Location location) {
+        Conditions conditions = Conditions.of(subscription, table);
+        BooleanSupplier test = () -> conditions.cover(location);
         return conditions.areCheap() ? test.getAsBoolean() : runWithinQuota(subscription, message, test);
     }
 

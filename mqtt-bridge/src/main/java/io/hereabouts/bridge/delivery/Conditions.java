@@ -87,6 +87,12 @@ public record Conditions(
         return met;
     }
 
+    /** Returns whether a message at this location is inside the geofence and the moving stage. */
+    boolean cover(@Nullable Location location) {
+        return (constraint.geofence() == null || Containment.of(location, geofence) == Containment.INSIDE)
+                && (constraint.moving() == null || Containment.of(location, movingStage) == Containment.INSIDE);
+    }
+
     boolean passesContentFilter(Supplier<ContentFilter.Input> content, Findings findings) {
         ContentFilter filter = constraint.contentFilter();
         if (filter == null) {

@@ -18,11 +18,13 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.WaitingDelivery;
 import io.hereabouts.schemas.mqtt.FixSources;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.schemas.subscription.Subscription;
+import io.hereabouts.security.ConstraintFacts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -166,10 +168,12 @@ public final class FanOut {
         List<Subscription> members = new ArrayList<>();
         int[] candidates = {0};
         boolean isForFieldEdges = RetainedClearing.isReplacement(publication);
+        NewPlace newPlace = NewPlace.in(publication);
         Consumer<Subscription> test = subscription -> {
             candidates[0]++;
             if ((!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
                     && matches(subscription, message)
+                    && (newPlace == null || isLeftBehind(subscription, message, newPlace))
                     && included.test(subscription)) {
                 (subscription.isShared() ? members : unshared).add(subscription);
             }
@@ -210,6 +214,24 @@ public final class FanOut {
         }
         overlapping.forEach((client, matches) -> matches.addTo(recipients, qosFor(client, message)));
         return recipients;
+    }
+
+    /** Returns whether a subscription that matches at the old place of a retained message is told of its move. */
+    private boolean isLeftBehind(Subscription subscription, Message empty, NewPlace place) {
+        String client = subscription.client();
+        boolean coversLocation = matcher.covers(subscription, empty, place.location());
+        if (UplinkProtocol.isFieldEdge(client)) {
+            // A field edge tests its own clients. It is therefore sent the new place, which it must be allowed to see.
+            return coversLocation
+                    || !needsCauses(client)
+                    || sessions.of(client).grants().mayRead(empty.publication().getTopic(), ConstraintFacts.PLAIN);
+        }
+        try {
+            return !coversLocation || !isInside(client, Message.area(place.geofence(), place.location()));
+        } catch (IllegalArgumentException e) {
+            // The new version has the same invalid geofence, and reaches nobody.
+            return true;
+        }
     }
 
     /** Returns one copy of a request to forget for each client and each entity that exits. */

@@ -74,7 +74,8 @@ public record Message(
         }
     }
 
-    private static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
+    /** @throws IllegalArgumentException if the geofence is invalid, or needs a location */
+    static @Nullable Area area(@Nullable String geofence, @Nullable Location location) {
         Geofence fence = geofence == null ? null : MessageFences.readStored(geofence);
         if (fence instanceof Geofence.Around around) {
             require(location != null, "AROUND and no location");

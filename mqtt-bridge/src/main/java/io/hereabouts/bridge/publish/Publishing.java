@@ -60,6 +60,11 @@ public final class Publishing {
 
         Optional<Publication> retainedMessage(RetainedKey key);
 
+        /** Returns the retained message only if it has a geofence. Called for every publication with RETAIN. */
+        default Optional<Publication> retainedWithGeofence(RetainedKey key) {
+            return retainedMessage(key).filter(message -> message.getGeofence() != null);
+        }
+
         /** Writes and retains a publication, as {@link Publishing#write} describes. */
         CompletableFuture<Void> write(
                 @Nullable String user, int qos, String key, Publication publication, boolean isWill);
@@ -252,8 +257,13 @@ public final class Publishing {
      * @param key the result of {@link PublishRules#keyOf}
      */
     public CompletableFuture<Void> write(@Nullable String user, int qos, String key, Publication publication) {
-        return reservingRetained(
-                user, key, publication, () -> send(user, qos, key, publication, isMarkedAsWill(publication)));
+        return write(user, qos, key, publication, isMarkedAsWill(publication));
+    }
+
+    private CompletableFuture<Void> write(
+            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
+        var forOldPlace = clearing.forOldPlace(key, publication);
+        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, forOldPlace, isWill));
     }
 
     private boolean isMarkedAsWill(Publication publication) {
@@ -266,11 +276,18 @@ public final class Publishing {
 
     /** Writes a will like {@link #write}, and marks its Kafka record with the {@link WillHeader}. */
     public CompletableFuture<Void> writeWill(@Nullable String user, int qos, String key, Publication publication) {
-        return reservingRetained(user, key, publication, () -> send(user, qos, key, publication, /* isWill= */ true));
+        return write(user, qos, key, publication, /* isWill= */ true);
     }
 
     private CompletableFuture<Void> send(
-            @Nullable String user, int qos, String key, Publication publication, boolean isWill) {
+            @Nullable String user, int qos, String key, Publication publication, Optional<Publication> forOldPlace, boolean isWill) {
+        if (forOldPlace.isPresent()) {
+            CompletableFuture<Void> told = writer.write(user, qos, key, forOldPlace.get(), /* isWill= */ false);
+            if (told.isCompletedExceptionally()) {
+                return told;
+            }
+            return send(user, qos, key, publication, Optional.empty(), isWill).thenCompose(done -> told);
+        }
         return publication.getRetain()
                 ? retained.write(user, qos, key, clearing.addressedLikeCleared(key, publication), isWill)
                 : writer.write(user, qos, key, publication, isWill);
@@ -290,6 +307,7 @@ public final class Publishing {
             String key,
             Publication publication,
             List<RetainedKey> replaced) {
+        var forOldPlace = clearing.forOldPlace(key, publication);
         Supplier<CompletableFuture<Void>> write = () -> session.accept(
                 packetId,
                 checksum,
@@ -308,6 +326,7 @@ public final class Publishing {
                                         : Publication.newBuilder(publication)
                                                 .setPublicationId(id)
                                                 .build(),
+                                forOldPlace,
                                 isMarkedAsWill(publication))));
         int bytes = DecodedSize.of(publication, Framing.encode(publication).length) + WAITING_BYTES;
         if (!session.hasMemoryFor(packetId) || !unstoredQos2.tryAdd(user, bytes)) {

@@ -16,12 +16,14 @@ import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.ClearedContent;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -165,13 +167,60 @@ public final class RetainedClearing {
                 place.map(cleared -> withPlace(publication, cleared)).orElse(publication);
         boolean isSecret = place.filter(cleared -> isAddressedElsewhere(publication, cleared))
                 .isPresent();
-        return Stream.concat(Stream.ofNullable(recentContent.asMap().remove(key)), stored.map(Content::of).stream())
-                .max(Comparator.comparingLong(Content::time))
-                .map(newest -> isSecret ? ClearedContent.UNKNOWN : newest.content())
+        return newer(recentContent.asMap().remove(key), stored)
+                .map(newest -> isSecret ? ClearedContent.UNKNOWN : newest)
                 .map(content -> Publication.newBuilder(placed)
                         .setUserProperties(content.addTo(placed.getUserProperties()))
                         .build())
                 .orElse(placed);
+    }
+
+    /**
+     * Returns the empty publication for the subscribers at the old place of a retained message with a geofence, if the
+     * next version has a {@link NewPlace}. Must be called before that version is written.
+     */
+    Optional<Publication> forOldPlace(String entity, Publication next) {
+        // A field edge has already told the old place of a message that it uploads.
+        if (!next.getRetain() || !next.getEdge().equals(edge.value())) {
+            return Optional.empty();
+        }
+        var key = new RetainedKey(next.getTopic(), entity);
+        Change change = recent.get(key);
+        Place old = change != null
+                ? change.place()
+                : sink.retainedWithGeofence(key).map(this::placeOf).orElse(null);
+        if (old == null || old.geofence() == null) {
+            return Optional.empty();
+        }
+        boolean clears = !next.getPayload().hasRemaining();
+        if (isAt(next, old) || (clears && next.getGeofence() == null && !placeOf(next).isShown())) {
+            return Optional.empty();
+        }
+        List<UserProperty> properties = newer(recentContent.getIfPresent(key), sink.retainedMessage(key))
+                .orElse(ClearedContent.UNKNOWN)
+                .addTo(NewPlace.of(clears ? withPlace(next, old) : next).toProperties());
+        return Optional.of(withPlace(
+                empty(next.getPublisher(), next.getEventTime())
+                        .setTopic(next.getTopic())
+                        .setPublicationId(Sha256.shortHex(next.getPublicationId() + " old place"))
+                        .setQos(next.getQos())
+                        .setRetain(false)
+                        .setUserProperties(properties)
+                        .build(),
+                old));
+    }
+
+    private static boolean isAt(Publication publication, Place place) {
+        LonLat at = publication.getLocation();
+        return Objects.equals(publication.getGeofence(), place.geofence())
+                && (at == null ? place.location() == null : isSamePoint(at, place.location()));
+    }
+
+    /** Returns the content of the newer of the stored message and the one that this edge has just written. */
+    private static Optional<ClearedContent> newer(@Nullable Content written, Optional<Publication> stored) {
+        return Stream.concat(Stream.ofNullable(written), stored.map(Content::of).stream())
+                .max(Comparator.comparingLong(Content::time))
+                .map(Content::content);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -140,7 +141,7 @@ public final class LiveVersions implements DeliveryInterceptor {
     @Override
     public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
         Message message = routed.message();
-        if (!message.publication().getRetain()) {
+        if (!isVersion(message)) {
             return null;
         }
         RetainedKey key = keyOf(message);
@@ -163,9 +164,14 @@ public final class LiveVersions implements DeliveryInterceptor {
 
     @Override
     public boolean admitsMissed(Routed routed, Subscription subscription) {
-        return !routed.message().publication().getRetain()
+        return !isVersion(routed.message())
                 || copies.atLeast(subscription, keyOf(routed.message()), positionOf.apply(routed))
                         .isEmpty();
+    }
+
+    /** The empty message for the old place counts as a version, because it must not follow a newer one. */
+    private static boolean isVersion(Message message) {
+        return message.publication().getRetain() || NewPlace.in(message.publication()) != null;
     }
 
     private static RetainedKey keyOf(Message message) {

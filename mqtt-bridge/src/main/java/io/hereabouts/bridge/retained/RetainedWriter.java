@@ -65,6 +65,11 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
     }
 
     @Override
+    public Optional<Publication> retainedWithGeofence(RetainedKey key) {
+        return Optional.ofNullable(table.get(key)).filter(Retained::hasGeofence).map(Retained::publication);
+    }
+
+    @Override
     public long growth(@Nullable String user, RetainedKey key, int framed) {
         return table.growth(user, key, framed);
     }

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.location.LastLocation;
 import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.CpuQuotas;
 import io.hereabouts.bridge.runtime.EdgeMetrics;
+import io.hereabouts.bridge.runtime.Grants;
 import io.hereabouts.bridge.subscription.SubscriptionTable;
 import io.hereabouts.model.geofence.Area;
 import io.hereabouts.model.geofence.Circle;
@@ -25,6 +26,7 @@ import io.hereabouts.schemas.avro.NameKind;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.expression.ContentFilter;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
@@ -99,6 +101,30 @@ class GeofenceFanOutTest {
                 .setTopic(topic)
                 .build();
         return fanOut.expand(handles, new Message("e", publication, 0, location, fence)).stream()
+                .map(Recipient::client)
+                .toList();
+    }
+
+    @Test
+    void shouldShowAFieldEdgeOnlyANewPlaceThatItMayRead() {
+        Location old = new Location(13, 52);
+        for (String user : List.of("limited", "unlimited")) {
+            sessions.add("$field/" + user, user, null);
+            table.put(subscription("$field/" + user, "a", "city", new Circle(old, 5_000), null));
+        }
+        sessions.grant("$field/unlimited", Grants.ALL);
+
+        assertThat(toldOfMove(old, new Location(13.01, 52)))
+                .containsExactlyInAnyOrder("$field/limited", "$field/unlimited");
+        assertThat(toldOfMove(old, new Location(14, 52))).containsExactly("$field/unlimited");
+    }
+
+    private List<String> toldOfMove(Location from, Location to) {
+        Publication empty = Publication.newBuilder(ScriptedLog.publication("1", 1, 0))
+                .setUserProperties(new NewPlace(to, "AROUND (500)").toProperties())
+                .build();
+        List<Long> handles = List.of(Region.of(new Circle(from, 5_000)).id().handle());
+        return fanOut.expand(handles, new Message("e", empty, 0, from, new Circle(from, 500))).stream()
                 .map(Recipient::client)
                 .toList();
     }

@@ -163,6 +163,46 @@ class StandingMessagesIT {
         awaitReceived(events, "ice");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTellOnlyThoseWhomAMessageLeaves(boolean isPublishedAtFieldEdge) throws Exception {
+        int port = port(isPublishedAtFieldEdge);
+        publisher = stack.client(port, "patrol");
+        MqttTestClient left = stack.subscriber(port, warnings, "content-filter", "payload.level == 1");
+        MqttTestClient uninformed = stack.subscriber(port, warnings, "content-filter", "payload.level == 2");
+        MqttTestClient reached = stack.subscriber(port, warnings);
+        MqttTestClient fenced = stack.subscriber(port, warnings, "geofence", "CIRCLE (13.405 52.5, 50)");
+        MqttTestClient remote = stack.subscriber(stack.west.port(), warnings);
+        Stream.of(left, uninformed, remote).forEach(each -> move(each, BRIDGE));
+        Stream.of(reached, fenced).forEach(each -> move(each, JUST_INSIDE));
+
+        retain("hazard/1", "{\"level\":1}", "location", BRIDGE, "geofence", "AROUND (500)");
+        retain("hazard/1", "{\"level\":2}", "location", JUST_OUTSIDE, "geofence", "AROUND (500)");
+        retain("hazard/1", "{\"level\":3}", "location", JUST_OUTSIDE, "geofence", "AROUND (500)");
+        retain("hazard/1", "", "location", PARIS, "geofence", "AROUND (500)");
+
+        awaitReceived(reached, "{\"level\":1}", "{\"level\":2}", "{\"level\":3}", "");
+        awaitReceived(uninformed);
+        for (MqttTestClient each : List.of(left, fenced, remote)) {
+            awaitReceived(each, "{\"level\":1}", "");
+            assertThat(each.received())
+                    .allMatch(message -> BRIDGE.equals(MqttPackets.propertyValue(message, "location")))
+                    .flatMap(message -> message.getUserProperties().asList())
+                    .noneMatch(property -> property.getValue().toString().contains("13.413"));
+        }
+    }
+
+    @Test
+    void shouldSendNoEmptyMessageWhenAMessageWithoutGeofenceMoves() {
+        MqttTestClient fenced = stack.subscriber(stack.west.port(), warnings, "geofence", "CIRCLE (13.405 52.5, 50)");
+
+        retain("car/1", "first", "location", BRIDGE);
+        retain("car/1", "second", "location", POTSDAM);
+        retain("car/1", "third", "location", BRIDGE);
+
+        awaitReceived(fenced, "first", "third");
+    }
+
     @Test
     void shouldApplyAllOtherTestsOfASubscribe() {
         int port = stack.east.port();

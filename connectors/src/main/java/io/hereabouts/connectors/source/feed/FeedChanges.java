@@ -94,22 +94,22 @@ record FeedChanges(
                 endings.add(new Mapped(entity, lossOfFields(key, last.fields(), last.time()), /* isNoFix= */ true));
             }
         });
-        VacatedAreas areas = new VacatedAreas(VacatedAreas.MAX_STEPS_PER_POLL);
-        updates.forEach(update -> addEndings(update, mapping, areas, endings));
+        updates.forEach(update -> addEndings(update, mapping, endings));
         return endings;
     }
 
-    private static void addEndings(ItemUpdate update, RowMapping mapping, VacatedAreas areas, List<Mapped> endings) {
+    private static void addEndings(ItemUpdate update, RowMapping mapping, List<Mapped> endings) {
         PublishedItem last = update.last();
         if (last == null) {
             return;
         }
         RetainedKey key = update.item().key();
         List<Publication> publications = new ArrayList<>();
-        for (String vacated : mapping.retain() ? update.vacatedGeofences(areas) : List.<String>of()) {
-            // The item stays retained for the subscribers in its new area.
-            publications.add(
-                    clearing(key, last).setGeofence(vacated).setRetain(false).build());
+        if (mapping.retain() && update.mayVacateArea()) {
+            publications.add(clearing(key, last)
+                    .setRetain(false)
+                    .setUserProperties(last.content().addTo(update.place().toProperties()))
+                    .build());
         }
         if (!update.outdatedFields().isEmpty() && last.geofence() == null) {
             // A tracker merges the fields of a late message, unless a newer message has removed them.

@@ -10,6 +10,7 @@ import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,21 +80,11 @@ record ItemUpdate(ItemTimes times, FeedMark mark, String payload, List<String> f
     /** Returns whether the item's geofence may have left a part of the area that it has covered. */
     boolean mayVacateArea() {
         PublishedItem last = last();
-        Metadata read = item().metadata();
-        if (last == null || last.geofence() == null || read.geofence() == null) {
-            return false;
-        }
-        return !last.geofence().equals(read.geofence()) || !Objects.equals(last.location(), location());
+        return last != null && last.geofence() != null && !place().equals(new NewPlace(last.location(), last.geofence()));
     }
 
-    /** Returns geofences that cover the area which the item has left. */
-    List<String> vacatedGeofences(VacatedAreas areas) {
-        PublishedItem last = last();
-        if (last == null || !mayVacateArea()) {
-            return List.of();
-        }
-        String later = requireNonNull(item().metadata().geofence());
-        return areas.between(requireNonNull(last.geofence()), last.location(), later, location());
+    NewPlace place() {
+        return new NewPlace(location(), item().metadata().geofence());
     }
 
     private @Nullable Location location() {

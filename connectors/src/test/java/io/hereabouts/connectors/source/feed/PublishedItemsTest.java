@@ -22,6 +22,7 @@ import io.hereabouts.schemas.geometry.GeofenceCodec;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.mqtt.FeedMark;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -325,9 +326,8 @@ class PublishedItemsTest {
         assertThat(payloads(moved)).containsExactly("", "{'lon':8.01}");
         Publication end = sent(moved).get(0);
         assertThat(end.getRetain()).isFalse();
-        assertThat(Stream.of(7.98, 7.985, 7.995, 8.025)
-                        .map(lon -> ((Area) GeofenceCodec.read(end.getGeofence())).covers(new Location(lon, 0))))
-                .containsExactly(false, true, false, false);
+        assertThat(NewPlace.of(end)).isEqualTo(new NewPlace(new Location(8, 0), "AROUND (2000)"));
+        assertThat(NewPlace.in(end)).isEqualTo(NewPlace.of(sent(moved).get(1)));
         moved.inDoubtBeforeEndings().forEach(published::put);
         assertThat(payloads(apply(FeedListing.of(around, "[{\"lon\": 8.01}]".getBytes(UTF_8), now), now)))
                 .as("after a crash")

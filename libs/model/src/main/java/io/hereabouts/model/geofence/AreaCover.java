@@ -332,7 +332,7 @@ public final class AreaCover {
      *
      * @param operation a constant of {@link OverlayNG}, such as {@link OverlayNG#DIFFERENCE}
      */
-    public static Geometry overlay(Geometry one, Geometry other, int operation, WorkBudget budget) {
+    private static Geometry overlay(Geometry one, Geometry other, int operation, WorkBudget budget) {
         charge(FACTORY.createGeometryCollection(new Geometry[] {one, other}), budget);
         Geometry result = OverlayNGRobust.overlay(one, other, operation);
         return result instanceof Polygonal ? result : FACTORY.buildGeometry(PolygonExtracter.getPolygons(result));

@@ -132,12 +132,12 @@ public final class GeofenceRule implements Scope.Text {
     }
 
     /** Returns the meters by which a geofence may extend beyond a distance in meters. */
-    public static double toleranceOf(double metres) {
+    private static double toleranceOf(double metres) {
         return TOLERANCE_METRES + TOLERANCE_OF_DISTANCE * metres;
     }
 
     /** Returns the WKT of valid polygons if an edge accepts it as the geofence of a message. */
-    public static Optional<String> withinLimits(Geometry polygons, WorkBudget budget) {
+    private static Optional<String> withinLimits(Geometry polygons, WorkBudget budget) {
         if (polygons.getNumPoints() > GeofenceCodec.MAX_BYTES / "1 2, ".length()) {
             return Optional.empty();
         }
