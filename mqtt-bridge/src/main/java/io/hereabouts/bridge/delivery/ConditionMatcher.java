@@ -121,12 +121,17 @@ final class ConditionMatcher {
         return geofence == null || Conditions.isInside(client, table.locations().of(client), geofence, findings);
     }
 
-    /** Returns whether the message is inside the subscription's geofence and passes its content filter. */
-    boolean meetsConstraint(Subscription subscription, Message message) {
+    /**
+     * Returns whether the message is inside the subscription's geofence and passes its content filter.
+     *
+     * @param geofence the area to use for the subscription's geofence; null for its current area
+     */
+    boolean meetsConstraint(Subscription subscription, Message message, @Nullable Area geofence) {
         if (!(subscription.constraint() instanceof Constraint.TestedAtEdge constraint)) {
             return true;
         }
-        Conditions conditions = Conditions.of(subscription, table);
+        Conditions now = Conditions.of(subscription, table);
+        Conditions conditions = geofence == null ? now : new Conditions(constraint, geofence, now.movingStage());
         if (constraint.isFenced() && (message.location() == null || conditions.lackArea())) {
             // The message cannot pass, so the client is not charged for a test.
             return false;

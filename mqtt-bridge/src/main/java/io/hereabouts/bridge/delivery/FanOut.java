@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -353,7 +354,7 @@ public final class FanOut {
         return subscription.constraint().detection() == null
                 && !isLocal(subscription, message.publication())
                 && isInside(subscription.client(), message)
-                && matcher.meetsConstraint(subscription, message);
+                && matcher.meetsConstraint(subscription, message, /* geofence= */ null);
     }
 
     /** Returns whether the client is now inside the message's geofence. Always true if the message has no geofence. */
@@ -379,7 +380,25 @@ public final class FanOut {
      * exclude the message. The caller must have checked the topic filter and the neighborhood.
      */
     public Optional<Recipient> retained(Subscription subscription, Message message) {
-        return !subscription.constraint().isSuspended() && matches(subscription, message)
+        return asRetained(subscription, message, () -> matches(subscription, message));
+    }
+
+    /**
+     * Like {@link #retained}, for a place that the subscriber may have left again. The caller must also have checked
+     * that this place is inside the message's geofence.
+     *
+     * @param around the area that the subscription's {@code AROUND} geofence had there; null if it has no such geofence
+     */
+    public Optional<Recipient> retainedAt(Subscription subscription, Message message, @Nullable Area around) {
+        return asRetained(
+                subscription,
+                message,
+                () -> !isLocal(subscription, message.publication())
+                        && matcher.meetsConstraint(subscription, message, around));
+    }
+
+    private Optional<Recipient> asRetained(Subscription subscription, Message message, BooleanSupplier matches) {
+        return !subscription.constraint().isSuspended() && matches.getAsBoolean()
                 ? Optional.of(withCauses(
                         Recipients.of(subscription, qosFor(subscription.client(), message), RetainFlag.RETAINED),
                         List.of(subscription)))

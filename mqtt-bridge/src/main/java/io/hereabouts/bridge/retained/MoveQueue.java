@@ -1,36 +1,51 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.bridge.runtime.EdgeLoop;
+import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The moves of one client that have not been searched yet. The moves of each subscription are merged, so the queue does
- * not grow while it waits. Confined to the edge loop.
+ * The moves of one client that have not been searched yet. Each move keeps its destination, so that the client gets the
+ * messages of the places that it has passed. Beyond a few moves of a subscription, the last ones are merged, so the
+ * queue does not grow while it waits. Confined to the edge loop.
  */
 final class MoveQueue {
 
-    /** The number of origins that are kept for the waiting moves of a subscription: the first ones, and the last. */
+    private static final int MAX_TRAILS = 16;
+
+    /** The number of origins that are kept for merged moves: the first ones, and the last. */
     private static final int MAX_ORIGINS = 8;
 
     /**
-     * The moves of one subscription that have not been searched yet.
+     * A move of one subscription, or several merged moves.
      *
+     * @param constraint the constraint that the subscription had, to which the places belong
      * @param origins the places that the subscription has left
+     * @param destination null for the place at which the subscription is when it is searched
      * @param copies the {@link RecentCopies#count} at the last move
      * @param isJitter whether all moves are so short that the subscriber may only have seemed to be elsewhere
      */
-    record Trail(List<Move.Place> origins, long copies, boolean isJitter) {
+    record Trail(
+            Constraint constraint,
+            List<Move.Place> origins,
+            Move.@Nullable Place destination,
+            long copies,
+            boolean isJitter) {
 
         Trail followedBy(Trail next) {
             List<Move.Place> all = Stream.concat(origins.stream().limit(MAX_ORIGINS - 1), next.origins.stream())
                     .limit(MAX_ORIGINS)
                     .toList();
-            return new Trail(all, Math.max(copies, next.copies), isJitter && next.isJitter);
+            // The moves may have become due in another order than they were made, so neither destination is the last.
+            return new Trail(
+                    next.constraint, all, /* destination= */ null, Math.max(copies, next.copies), isJitter && next.isJitter);
         }
     }
 
@@ -45,11 +60,12 @@ final class MoveQueue {
         }
     }
 
-    private final Map<Entry, Trail> trails = new LinkedHashMap<>(2);
+    private final Map<Entry, List<Trail>> trails = new LinkedHashMap<>(2);
     private int unfinishedSteps;
 
     void add(Subscription.Key subscription, Trail trail, boolean isAssumed) {
-        trails.merge(new Entry(subscription, isAssumed), trail, Trail::followedBy);
+        List<Trail> earlier = trails.computeIfAbsent(new Entry(subscription, isAssumed), first -> new ArrayList<>(1));
+        earlier.add(earlier.size() < MAX_TRAILS ? trail : earlier.removeLast().followedBy(trail));
     }
 
     /** Makes all moves wait for a step of the client's last search. The step must complete on the edge loop. */
@@ -62,14 +78,15 @@ final class MoveQueue {
         return unfinishedSteps == 0 && trails.keySet().stream().anyMatch(entry -> entry.isDue(isCatchingUp));
     }
 
+    /** Removes and returns the oldest due move of each subscription. */
     Map<Subscription.Key, Trail> takeDueMoves(boolean isCatchingUp) {
         Map<Subscription.Key, Trail> due = new LinkedHashMap<>();
-        trails.forEach((entry, trail) -> {
+        trails.forEach((entry, ofEntry) -> {
             if (entry.isDue(isCatchingUp)) {
-                due.merge(entry.subscription(), trail, Trail::followedBy);
+                due.computeIfAbsent(entry.subscription(), first -> ofEntry.removeFirst());
             }
         });
-        trails.keySet().removeIf(entry -> entry.isDue(isCatchingUp));
+        trails.values().removeIf(List::isEmpty);
         return due;
     }
 

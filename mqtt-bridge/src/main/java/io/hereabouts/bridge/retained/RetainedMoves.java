@@ -71,7 +71,7 @@ public final class RetainedMoves implements MoveListener {
     private record Pending(Move move, Trail trail) {}
 
     /** The messages that a search has found for the trail of a subscription. */
-    private record Found(Subscription subscription, Trail trail, List<RetainedMessage> messages) {}
+    private record Found(Move move, Trail trail, List<RetainedMessage> messages) {}
 
     private record Account(String client, @Nullable String user) {}
 
@@ -153,7 +153,7 @@ public final class RetainedMoves implements MoveListener {
         }
         boolean isJitter = isJitter(from, to);
         for (Subscription each : subscriptions.ofClient(client)) {
-            var trail = new Trail(List.of(placeOf(each, from)), copiesAtMove, isJitter);
+            var trail = new Trail(each.constraint(), List.of(placeOf(each, from)), placeOf(each, to), copiesAtMove, isJitter);
             queueOf(client).add(each.key(), trail, /* isAssumed= */ false);
         }
         long copies = senders.copies().count();
@@ -167,8 +167,9 @@ public final class RetainedMoves implements MoveListener {
         boolean isJitter = from instanceof Circle before
                 && subscriptions.geofenceOf(follower) instanceof Circle after
                 && isJitter(before.center(), after.center());
-        var origin = new Move.Place(subscriptions.locations().of(client), from);
-        var trail = new Trail(List.of(origin), senders.copies().count(), isJitter);
+        Location location = subscriptions.locations().of(client);
+        var origins = List.of(new Move.Place(location, from));
+        var trail = new Trail(follower.constraint(), origins, placeOf(follower, location), senders.copies().count(), isJitter);
         var _ = routed.whenComplete((done, failure) -> {
             versions.subscriberMoved();
             if (!places.isEmpty()) {
@@ -201,10 +202,11 @@ public final class RetainedMoves implements MoveListener {
 
     private void assumeMoves(String client, Predicate<Subscription> mayHaveMoved) {
         if (!places.isEmpty()) {
-            var trail = new Trail(List.of(NOWHERE), senders.copies().count(), /* isJitter= */ false);
-            subscriptions.ofClient(client).stream()
-                    .filter(mayHaveMoved)
-                    .forEach(each -> queueOf(client).add(each.key(), trail, /* isAssumed= */ true));
+            long copies = senders.copies().count();
+            subscriptions.ofClient(client).stream().filter(mayHaveMoved).forEach(each -> {
+                var trail = new Trail(each.constraint(), List.of(NOWHERE), /* destination= */ null, copies, /* isJitter= */ false);
+                queueOf(client).add(each.key(), trail, /* isAssumed= */ true);
+            });
         }
     }
 
@@ -234,10 +236,12 @@ public final class RetainedMoves implements MoveListener {
         }
         CpuQuotas.Quota quota = quotaOf(client);
         quota.earn(earnedNanos);
-        if (!quota.tryStart(0)) {
-            return;
+        while (queue.hasDueMoves(isCatchingUp) && quota.tryStart(0)) {
+            search(client, queue, movesOf(client, queue.takeDueMoves(isCatchingUp)), quota);
         }
-        List<Pending> moves = movesOf(client, queue.takeDueMoves(isCatchingUp));
+    }
+
+    private void search(String client, MoveQueue queue, List<Pending> moves, CpuQuotas.Quota quota) {
         Optional<List<Found>> found = tryFind(moves, MAX_LOOP_MESSAGES / Math.max(1, moves.size()), MAX_LOOP_STEPS);
         found.ifPresent(all -> all.forEach(each -> queue.waitFor(send(each))));
         quota.stop();
@@ -262,7 +266,11 @@ public final class RetainedMoves implements MoveListener {
         trails.forEach((key, trail) -> {
             Subscription subscription = subscriptions.get(key);
             if (subscription != null && Move.concerns(subscription)) {
-                moves.add(new Pending(new Move(subscription, trail.origins(), placeOf(subscription, location)), trail));
+                Move.Place passed = trail.destination();
+                Move.Place destination = passed != null && trail.constraint().demandsSame(subscription.constraint())
+                        ? passed
+                        : placeOf(subscription, location);
+                moves.add(new Pending(new Move(subscription, trail.origins(), destination), trail));
             }
         });
         return moves;
@@ -274,7 +282,7 @@ public final class RetainedMoves implements MoveListener {
         List<Found> found = new ArrayList<>();
         try {
             moves.forEach(each -> found.add(new Found(
-                    each.move().subscription(), each.trail(), each.move().search(places, messagesPerMove, budget))));
+                    each.move(), each.trail(), each.move().search(places, messagesPerMove, budget))));
         } catch (TooComplexException e) {
             return Optional.empty();
         }
@@ -287,11 +295,11 @@ public final class RetainedMoves implements MoveListener {
      * does not get those that it has been given before, unless such a copy may have been dropped.
      */
     private CompletableFuture<Void> send(Found found) {
-        String client = found.subscription().client();
+        String client = found.move().subscription().client();
         boolean isJitter = found.trail().isJitter() && !senders.hasDroppedRecently(client);
         long since = found.trail().copies();
         return senders.sendFound(
-                found.subscription(),
+                found.move(),
                 found.messages(),
                 (subscription, message) -> versions.isNewest(message)
                         && senders.copies()

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +113,7 @@ public final class RetainedSenders {
      *     of their positions
      */
     public RetainedSource.Matches create(Function<Subscription, List<? extends RetainedMessage>> matches) {
-        return new Sender(matches, notGivenFromNow());
+        return new Sender(matches, notGivenFromNow(), /* foundAt= */ null);
     }
 
     /** Returns a test that fails for the messages which a move sends while a snapshot waits. */
@@ -126,27 +127,24 @@ public final class RetainedSenders {
     /**
      * Sends the messages that a move has found for a subscription. A few are queued at once, and many in batches.
      *
-     * @param found messages that match the topic filter, in the order of their positions
+     * @param found messages that match the topic filter at the move's destination, in the order of their positions
      * @param isMissing tests a message at the moment when it would be queued
      * @return completes on the edge loop when all messages are queued; never if the session ends first
      */
     CompletableFuture<Void> sendFound(
-            Subscription subscription,
-            List<RetainedMessage> found,
-            BiPredicate<Subscription, RetainedMessage> isMissing) {
-        if (!subscription.neighborhood().hasMembers()) {
-            return send(subscription, found, isMissing);
+            Move move, List<RetainedMessage> found, BiPredicate<Subscription, RetainedMessage> isMissing) {
+        if (!move.subscription().neighborhood().hasMembers()) {
+            return send(move, found, isMissing);
         }
-        return search.find(
-                        subscription, found.stream().map(RetainedMessage::key).toList())
-                .thenComposeAsync(ofMembers -> send(subscription, ofMembers, isMissing), loop);
+        return search.find(move.subscription(), found.stream().map(RetainedMessage::key).toList())
+                .thenApply(ofMembers -> ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet()))
+                .thenApply(keys -> found.stream().filter(each -> keys.contains(each.key())).toList())
+                .thenComposeAsync(ofMembers -> send(move, ofMembers, isMissing), loop);
     }
 
     private CompletableFuture<Void> send(
-            Subscription subscription,
-            List<? extends RetainedMessage> messages,
-            BiPredicate<Subscription, RetainedMessage> isMissing) {
-        Subscription current = current(subscription);
+            Move move, List<RetainedMessage> messages, BiPredicate<Subscription, RetainedMessage> isMissing) {
+        Subscription current = current(move.subscription());
         if (current == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -156,13 +154,13 @@ public final class RetainedSenders {
                                 .mapToLong(each -> each.ref().size())
                                 .sum()
                         > MAX_BYTES_AT_ONCE) {
-            Sender sender = new Sender(same -> messages, isMissing);
+            Sender sender = new Sender(same -> messages, isMissing, move.destination());
             sender.served(current);
             return sender.send();
         }
         for (RetainedMessage retained : messages) {
             if (isMissing.test(current, retained)) {
-                offer(current, retained, retained.message());
+                offer(current, retained, retained.message(), move.destination());
             }
         }
         outboxes.flush();
@@ -183,13 +181,23 @@ public final class RetainedSenders {
      * tested the topic filter and the neighborhood, and must call {@link Outboxes#flush} afterwards.
      */
     public void offer(Subscription subscription, RetainedMessage retained, Message message) {
-        recipientOf(subscription, retained, message)
+        offer(subscription, retained, message, /* foundAt= */ null);
+    }
+
+    private void offer(Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place foundAt) {
+        recipientOf(subscription, retained, message, foundAt)
                 .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, clock.millis()));
     }
 
-    private Optional<Recipient> recipientOf(Subscription subscription, RetainedMessage retained, Message message) {
-        Optional<Recipient> recipient =
-                retained.ref().expiresAt() > clock.millis() ? fanOut.retained(subscription, message) : Optional.empty();
+    /** @param foundAt the place at which a move has found the message; null to test the subscriber's current place */
+    private Optional<Recipient> recipientOf(
+            Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place foundAt) {
+        if (retained.ref().expiresAt() <= clock.millis()) {
+            return Optional.empty();
+        }
+        Optional<Recipient> recipient = foundAt == null
+                ? fanOut.retained(subscription, message)
+                : fanOut.retainedAt(subscription, message, foundAt.around());
         if (recipient.isPresent() && Move.canSend(subscription, retained.hasGeofence())) {
             copies.add(subscription, retained.key(), retained.position());
         }
@@ -212,7 +220,7 @@ public final class RetainedSenders {
         Map<String, Subscription> byId = new HashMap<>();
         subscriptions.ofClient(client).forEach(each -> byId.put(RetainedSnapshot.idOf(each), each));
         for (StoredPlaceholder stored : placeholders) {
-            Sender sender = new Sender(null, notGivenFromNow());
+            Sender sender = new Sender(null, notGivenFromNow(), /* foundAt= */ null);
             for (UnsentRetained unsent : stored.getUnsent()) {
                 Subscription subscription = byId.get(unsent.getSubscription());
                 if (subscription != null) {
@@ -249,9 +257,13 @@ public final class RetainedSenders {
 
         final BiPredicate<Subscription, RetainedMessage> isMissing;
 
+        /** The place at which a move has found the loaded messages; null for other messages. */
+        Move.@Nullable Place foundAt;
+
         Sender(
                 @Nullable Function<Subscription, List<? extends RetainedMessage>> matches,
-                BiPredicate<Subscription, RetainedMessage> isMissing) {
+                BiPredicate<Subscription, RetainedMessage> isMissing, Move.@Nullable Place foundAt) {
+            this.foundAt = foundAt;
             this.isMissing = isMissing;
             this.matches = matches;
         }
@@ -301,6 +313,7 @@ public final class RetainedSenders {
         @Override
         public void unload() {
             unloads++;
+            foundAt = null;
             snapshots.removeIf(snapshot -> snapshot.toRecord().isEmpty());
             snapshots.forEach(RetainedSnapshot::unload);
         }
@@ -363,12 +376,12 @@ public final class RetainedSenders {
                 RetainedMessage retained = snapshot.poll();
                 if (retained == null || current == null) {
                     snapshots.remove();
-                } else if (retained.mayBeIn(subscriptions.areaOf(current)) && isMissing.test(current, retained)) {
+                } else if ((foundAt != null || retained.mayBeIn(subscriptions.areaOf(current))) && isMissing.test(current, retained)) {
                     bytes += retained.ref().size();
                     geofenceCharacters += retained.geofenceCharacters();
                     Message message = retained.message();
                     // A message that is newer than the snapshot is already in the session's queue, except at QoS 0.
-                    recipientOf(current, retained, message)
+                    recipientOf(current, retained, message, foundAt)
                             .filter(recipient -> recipient.qos() == 0 || snapshot.covers(retained))
                             .ifPresent(recipient ->
                                     batch.add(new Placeholder.Insertion(recipient, retained.ref(), message)));

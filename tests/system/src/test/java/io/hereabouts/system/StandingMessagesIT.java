@@ -204,6 +204,21 @@ class StandingMessagesIT {
     }
 
     @Test
+    void shouldSendTheMessagesOfAPlaceThatAClientLeavesAtOnce() {
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        MqttTestClient car = stack.subscriber(stack.east.port(), warnings, "geofence", "AROUND (500)");
+        move(car, PARIS);
+
+        // The first move needs another region, so the second one arrives while the first waits for the routers.
+        Stream.of(BRIDGE, PARIS)
+                .map(to -> car.async().publish(MqttPackets.message("hereabouts/location", QOS_1, to)))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        awaitReceived(car, "ice R");
+    }
+
+    @Test
     void shouldApplyAllOtherTestsOfASubscribe() {
         int port = stack.east.port();
         retain(TwoEdges.neighbor(), "{\"level\":1}", "geofence", "CIRCLE (13.405 52.5, 500)");
