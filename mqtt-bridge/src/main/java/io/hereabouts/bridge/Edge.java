@@ -177,7 +177,7 @@ public final class Edge implements AutoCloseable, HealthCheck {
                 locations.ownPositions(),
                 security::isKnown);
         var deliveries = DeliveryConsumer.open(lifecycle, config, admin, sessionTopic.checkpoint());
-        var dispatcher = subscribers.dispatchFrom(deliveries.start(), List.of(retained, retained.versions()));
+        var dispatcher = subscribers.dispatchFrom(deliveries.start(), retained.interceptors());
 
         // Sessions, subscribing and connections, which are the same on a field edge.
         var lookup = lifecycle.own(new KafkaPublicationLookup(config, generations, retained.retainer()));

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param names the names that the client gave the matching subscriptions
  * @param events the events that the copy reports in its {@code detect} user properties
  * @param redacted whether the client gets only the events, because it may not see the publication itself
- * @param gone the entity whose exit the copy reports, if the publication is a request to forget; otherwise null
+ * @param gone the entity whose exit the copy reports, if the publication is a request to forget. Without events, it
+ *     marks a copy that clears its publication. Otherwise null.
  */
 public record CopyForm(
         String topicPrefix,
@@ -62,7 +63,7 @@ public record CopyForm(
 
     /** Returns the topic name on which the copy is authorized, which lacks the prefix. */
     public String topicOf(Message message) {
-        return gone == null ? message.publication().getTopic() : gone.topic();
+        return gone == null || events.isEmpty() ? message.publication().getTopic() : gone.topic();
     }
 
     /** Returns whether the topic name, with the prefix added, still fits MQTT's limit of 65,535 bytes. */
@@ -81,11 +82,13 @@ public record CopyForm(
     /** Returns the message as it is sent to the client: with the topic prefix, and redacted if necessary. */
     public Message apply(Message message, UserPropertyNames properties) {
         if (gone != null) {
-            return redact(message.about(gone), properties);
+            Message empty = message.about(new Gone(gone.entity(), topicOf(message)));
+            return events.isEmpty() ? withPrefix(empty) : redact(empty, properties);
         }
-        if (redacted) {
-            return redact(message, properties);
-        }
+        return redacted ? redact(message, properties) : withPrefix(message);
+    }
+
+    private Message withPrefix(Message message) {
         if (topicPrefix.isEmpty()) {
             return message;
         }

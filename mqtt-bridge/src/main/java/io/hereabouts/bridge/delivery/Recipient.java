@@ -61,6 +61,11 @@ public record Recipient(
         return new Recipient(client, qos, subscriptionIdentifiers, retain, group, changed, causes);
     }
 
+    /** Returns a copy of this recipient that gets an empty message in place of a retained message that is cleared. */
+    public Recipient asClearingOf(Message retained) {
+        return about(new Gone(retained.key(), /* topic= */ ""));
+    }
+
     public Recipient causedBy(List<Cause> all) {
         return new Recipient(client, qos, subscriptionIdentifiers, retain, group, form, List.copyOf(all));
     }

@@ -18,6 +18,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.subscription.Subscription;
@@ -176,6 +177,17 @@ public final class Outboxes {
         if (outbox != null) {
             offer(outbox, recipient, ref, message, now);
         }
+    }
+
+    /**
+     * Returns whether the client's session got past a delivery on its previous edge or in its catch-up. It then gets no
+     * copy from the edge's consumer, even if it has subscribed or moved since.
+     *
+     * @param offset the offset in this edge's deliveries
+     */
+    public boolean hasPassed(String client, SourcePosition publication, long offset) {
+        Outbox outbox = byClient.get(client);
+        return outbox != null && outbox.progress.hasPassed(publication, offset);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.hereabouts.bridge.delivery.LogPosition;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,14 @@ final class SessionProgress {
             seen = seen.copy();
         }
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
+    }
+
+    /** See {@link Outboxes#hasPassed}. */
+    boolean hasPassed(SourcePosition publication, long deliveryOffset) {
+        return seen != null
+                && !catchingUp
+                && (deliveryOffset < offset
+                        || seen.covers(publication.generation(), publication.partition(), publication.offset()));
     }
 
     /**

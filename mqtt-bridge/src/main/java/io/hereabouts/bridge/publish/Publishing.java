@@ -280,7 +280,12 @@ public final class Publishing {
     }
 
     private CompletableFuture<Void> send(
-            @Nullable String user, int qos, String key, Publication publication, Optional<Publication> forOldPlace, boolean isWill) {
+            @Nullable String user,
+            int qos,
+            String key,
+            Publication publication,
+            Optional<Publication> forOldPlace,
+            boolean isWill) {
         if (forOldPlace.isPresent()) {
             CompletableFuture<Void> told = writer.write(user, qos, key, forOldPlace.get(), /* isWill= */ false);
             if (told.isCompletedExceptionally()) {

@@ -193,7 +193,8 @@ public final class RetainedClearing {
             return Optional.empty();
         }
         boolean clears = !next.getPayload().hasRemaining();
-        if (isAt(next, old) || (clears && next.getGeofence() == null && !placeOf(next).isShown())) {
+        if (isAt(next, old)
+                || (clears && next.getGeofence() == null && !placeOf(next).isShown())) {
             return Optional.empty();
         }
         List<UserProperty> properties = newer(recentContent.getIfPresent(key), sink.retainedMessage(key))

@@ -27,7 +27,8 @@ final class LastDeliveredPositions {
 
     private static final int HANDLE_BYTES = 24;
 
-    private record Live(SourcePosition position, List<Long> handles, long arrival) {}
+    /** @param offset the offset in the edge's deliveries */
+    record Live(SourcePosition position, long offset, List<Long> handles, long arrival) {}
 
     private final Map<RetainedKey, Live> all = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
     private final Map<String, Set<RetainedKey>> byEntity = new HashMap<>();
@@ -62,8 +63,8 @@ final class LastDeliveredPositions {
      * @param handles the handles of the neighborhoods that the delivery was routed to
      * @param arrival a sequence number that grows with each live delivery
      */
-    void record(RetainedKey key, SourcePosition position, List<Long> handles, long arrival) {
-        Live live = new Live(position, List.copyOf(handles), arrival);
+    void record(RetainedKey key, SourcePosition position, long offset, List<Long> handles, long arrival) {
+        Live live = new Live(position, offset, List.copyOf(handles), arrival);
         Live before = all.put(key, live);
         bytes += bytes(key, live) - (before == null ? 0 : bytes(key, before));
         if (before == null) {
@@ -73,13 +74,13 @@ final class LastDeliveredPositions {
     }
 
     /**
-     * Returns the position of the last live delivery with this key. Returns null unless that delivery was routed to the
+     * Returns the last live delivery with this key. Returns null unless that delivery was routed to the
      * neighborhood with this handle, and has an arrival number greater than {@code since}.
      */
     @Nullable
-    SourcePosition lastPosition(RetainedKey key, long handle, long since) {
+    Live last(RetainedKey key, long handle, long since) {
         Live live = all.get(key);
-        return live != null && live.arrival() > since && live.handles().contains(handle) ? live.position() : null;
+        return live != null && live.arrival() > since && live.handles().contains(handle) ? live : null;
     }
 
     /**
@@ -91,6 +92,7 @@ final class LastDeliveredPositions {
             all.computeIfPresent(key, (k, live) -> {
                 Live left = new Live(
                         live.position(),
+                        live.offset(),
                         live.handles().stream().filter(h -> h != handle).toList(),
                         live.arrival());
                 bytes += bytes(k, left) - bytes(k, live);

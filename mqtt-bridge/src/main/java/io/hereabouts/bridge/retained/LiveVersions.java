@@ -42,7 +42,7 @@ public final class LiveVersions implements DeliveryInterceptor {
      * @param copies the {@link RecentCopies#count} before the delivery
      * @param at milliseconds of the monotonic clock
      */
-    private record Delivered(SourcePosition position, List<Long> handles, long copies, long at) {}
+    private record Delivered(SourcePosition position, boolean clears, List<Long> handles, long copies, long at) {}
 
     private final RetainedPlaces places;
     private final ClientTable clients;
@@ -91,11 +91,16 @@ public final class LiveVersions implements DeliveryInterceptor {
     /** Returns false if the message has been replaced or cleared, in the index or by a live delivery. */
     boolean isNewest(RetainedMessage message) {
         RetainedMessage indexed = places.get(message.key());
-        return indexed != null
-                && indexed.position().equals(message.position())
-                && lastDelivery(message.key())
-                        .filter(last -> message.position().isBefore(last.position()))
-                        .isEmpty();
+        return indexed != null && indexed.position().equals(message.position()) && !isOvertaken(message);
+    }
+
+    /** Returns whether a newer version of the message, or its clearing, has recently been delivered live. */
+    boolean isOvertaken(RetainedMessage message) {
+        return lastDelivery(message.key())
+                .filter(last -> message.position().isBefore(last.position()))
+                // A second clearing becomes no candidate, so the first one has to be sent.
+                .filter(last -> !(last.clears() && message.isCleared()))
+                .isPresent();
     }
 
     private Optional<Delivered> lastDelivery(RetainedKey key) {
@@ -147,15 +152,18 @@ public final class LiveVersions implements DeliveryInterceptor {
         RetainedKey key = keyOf(message);
         RetainedMessage indexed = places.get(key);
         SourcePosition position = positionOf.apply(routed);
-        boolean hasPlace = indexed != null || message.location() != null || message.geofence() != null;
-        if (hasPlace && message.hops() == 0) {
+        if (message.hops() == 0) {
+            boolean clears = message.publication().getRetain()
+                    && !message.publication().getPayload().hasRemaining();
             delivered.put(
-                    key, new Delivered(position, routed.delivery().getHandles(), copies.count(), monotonic.millis()));
+                    key,
+                    new Delivered(
+                            position, clears, routed.delivery().getHandles(), copies.count(), monotonic.millis()));
         }
         boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
         return subscription -> {
             boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
-            if (isNew && isRecorded(subscription, hasGeofence)) {
+            if (isNew && isRecorded(subscription, hasGeofence) && !senders.hasPassed(subscription, routed)) {
                 copies.add(subscription, key, position);
             }
             return isNew;

@@ -45,7 +45,11 @@ final class MoveQueue {
                     .toList();
             // The moves may have become due in another order than they were made, so neither destination is the last.
             return new Trail(
-                    next.constraint, all, /* destination= */ null, Math.max(copies, next.copies), isJitter && next.isJitter);
+                    next.constraint,
+                    all,
+                    /* destination= */ null,
+                    Math.max(copies, next.copies),
+                    isJitter && next.isJitter);
         }
     }
 

@@ -30,6 +30,7 @@ final class Retained extends RetainedMessage {
     private final RecordRef ref;
     private final @Nullable String user;
     private final boolean isFromSource;
+    private final boolean isCleared;
 
     private Retained(
             RetainedKey key,
@@ -37,8 +38,10 @@ final class Retained extends RetainedMessage {
             byte[] framed,
             RecordRef ref,
             Message message,
-            @Nullable String user) {
+            @Nullable String user,
+            boolean isCleared) {
         super(key, message);
+        this.isCleared = isCleared;
         this.user = user;
         this.isFromSource =
                 message.publication().getEdge().isEmpty() && !key.topic().startsWith("$");
@@ -62,7 +65,24 @@ final class Retained extends RetainedMessage {
         }
         TopicPartition log = new TopicPartition(record.topic(), record.partition());
         String user = UserHeader.read(record.headers());
-        return new Retained(key, version, record.value(), RecordRef.of(log, record, publication), message, user);
+        return new Retained(
+                key,
+                version,
+                record.value(),
+                RecordRef.of(log, record, publication),
+                message,
+                user,
+                /* isCleared= */ false);
+    }
+
+    /** Returns the clearing of this message, which has the message's place and content, and the tombstone's version. */
+    Retained clearedBy(RetainedVersion tombstone) {
+        return new Retained(key(), tombstone, framed, ref, message(), user, /* isCleared= */ true);
+    }
+
+    @Override
+    boolean isCleared() {
+        return isCleared;
     }
 
     /** Returns the user who published the message; null without a security file, or if no edge wrote the record. */

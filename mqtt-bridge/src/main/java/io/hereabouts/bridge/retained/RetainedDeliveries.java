@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.DeliveryInterceptor;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.delivery.Watermarks;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Performs no I/O. Times are milliseconds since 1970. Confined to the edge loop.
  */
-final class RetainedDeliveries {
+final class RetainedDeliveries implements DeliveryInterceptor {
 
     private static final int NEVER = 2;
 
@@ -80,6 +81,7 @@ final class RetainedDeliveries {
     private final Outboxes outboxes;
     private final Executor loop;
     private final RetainedSenders senders;
+    private final LiveVersions versions;
     private final InstantSource clock;
     private final Consumer<RetainedLookup> reader;
     private final LastDeliveredPositions live = new LastDeliveredPositions();
@@ -102,6 +104,7 @@ final class RetainedDeliveries {
             RetainedTable table,
             Outboxes outboxes,
             RetainedSenders senders,
+            LiveVersions versions,
             Executor loop,
             InstantSource clock,
             Consumer<RetainedLookup> reader) {
@@ -112,6 +115,7 @@ final class RetainedDeliveries {
         this.clock = clock;
         this.reader = reader;
         this.senders = senders;
+        this.versions = versions;
     }
 
     /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
@@ -163,16 +167,17 @@ final class RetainedDeliveries {
             lastSkipped = skipped;
         }
         starts.put(request.subscription.key(), new Start(request, liveCount, skipped));
-        if (!request.replaces || liveCount == liveCountAtLookup) {
+        if (!request.replaces) {
             return matches;
         }
-        // The client's earlier subscription with the same key kept receiving live messages during the lookup. A
-        // retained message is left out if a newer message has already been delivered that way.
+        // The client's earlier subscription with the same key has kept receiving live messages. A retained message is
+        // left out if a newer version has been delivered that way, or any newer message during the lookup.
         long handle = request.subscription.neighborhood().handle();
         return matches.stream()
                 .filter(retained -> {
-                    SourcePosition last = live.lastPosition(retained.key(), handle, liveCountAtLookup);
-                    return last == null || !retained.position().isBefore(last);
+                    var last = live.last(retained.key(), handle, liveCountAtLookup);
+                    return (last == null || !retained.position().isBefore(last.position()))
+                            && !versions.isOvertaken(retained);
                 })
                 .toList();
     }
@@ -188,19 +193,30 @@ final class RetainedDeliveries {
                 : null;
     }
 
+    @Override
+    public @Nullable Predicate<Subscription> restrict(Routed routed, long wallTime) {
+        return restrict(routed.position(), clock.millis());
+    }
+
     /** Records a live delivery to the neighborhoods with these handles. */
-    public void live(String entity, Publication publication, SourcePosition position, List<Long> handles) {
+    public void live(String entity, Publication publication, SourcePosition position, long offset, List<Long> handles) {
         // A message without RETAIN is recorded too, because an older retained message must not be sent after it.
         // The refresh of a feed's item is not, because subscribers do not get it.
         if (publication.getRetain() || (!table.isEmpty() && !FeedMark.isRepetition(publication))) {
-            live.record(new RetainedKey(publication.getTopic(), entity), position, handles, ++liveCount);
+            live.record(new RetainedKey(publication.getTopic(), entity), position, offset, handles, ++liveCount);
         }
     }
 
-    /** Records the delivery if it is live. Returns the handles unchanged, as a {@link DeliveryInterceptor} may. */
-    List<Long> intercept(Routed routed, List<Long> handles, boolean isLive) {
+    /** Records the delivery if it is live. */
+    @Override
+    public List<Long> intercept(Routed routed, List<Long> handles, boolean isLive, long now) {
         if (isLive) {
-            live(routed.message().key(), routed.message().publication(), routed.position(), handles);
+            live(
+                    routed.message().key(),
+                    routed.message().publication(),
+                    routed.position(),
+                    routed.ref().offset(),
+                    handles);
         }
         return handles;
     }
@@ -227,6 +243,10 @@ final class RetainedDeliveries {
 
     private void deliver(RetainedCandidate candidate) {
         Retained retained = candidate.retained();
+        if (versions.isOvertaken(retained)) {
+            // The newer version has reached the subscriptions live, or becomes a candidate too.
+            return;
+        }
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
         for (RetainedRequest request : candidate.requests()) {
@@ -250,11 +270,14 @@ final class RetainedDeliveries {
                         }));
         to.removeIf(subscription -> {
             Start start = startOf(subscription);
-            SourcePosition last =
-                    live.lastPosition(key, subscription.neighborhood().handle(), start.liveCount);
+            var last = live.last(key, subscription.neighborhood().handle(), start.liveCount);
             // Positions in different partitions of "publications" have no order. A live message from another partition
             // may be newer than the retained message, so the retained message is not sent after it.
-            return last != null && !last.isBefore(retained.position()) && !start.skipped.contains(last, clock.millis());
+            return last != null
+                    && !last.position().isBefore(retained.position())
+                    && !start.skipped.contains(last.position(), clock.millis())
+                    && !(start.request != null
+                            && outboxes.hasPassed(subscription.client(), last.position(), last.offset()));
         });
         to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
         if (to.isEmpty()) {

@@ -194,8 +194,12 @@ final class RetainedFeed {
      * grace period, and for each neighborhood that its entity has entered within the grace period.
      */
     public void changed(Retained retained) {
-        String entity = retained.key().entity();
         published.advance(retained.position());
+        offerInGracePeriods(retained);
+    }
+
+    private void offerInGracePeriods(Retained retained) {
+        String entity = retained.key().entity();
         recentByFilter.forEachMatching(retained.key().topic(), requests -> {
             for (RetainedRequest request : requests) {
                 if (isFor(request.subscription, retained)) {
@@ -218,7 +222,20 @@ final class RetainedFeed {
      * that are older than {@code clear}.
      */
     public void cleared(RetainedKey key, RetainedVersion clear) {
-        waiting.remove(key, retained -> retained.version().compare(clear, key) < 0);
+        waiting.remove(
+                key, retained -> !retained.isCleared() && retained.version().compare(clear, key) < 0);
+    }
+
+    /**
+     * Makes the clearing of a message a candidate, as {@link #changed} does for a new message. A subscription may have
+     * got the message from the table, and have begun too late for the live clearing. Call it before the table changes.
+     */
+    void announceClearing(RetainedKey key, RetainedVersion clear) {
+        Retained before = table.get(key);
+        // The tombstone of an expired message has that message's version.
+        if (before != null && before.version().compare(clear, key) < 0 && !(recent.isEmpty() && arrivals.isEmpty())) {
+            offerInGracePeriods(before.clearedBy(clear));
+        }
     }
 
     /** Discards all waiting candidates with this topic name and entity. */
@@ -265,7 +282,12 @@ final class RetainedFeed {
         }
     }
 
-    /** Ends the grace periods that are over. */
+    boolean hasGracePeriodEndingBy(long time) {
+        return (!recent.isEmpty() && recent.element().until() <= time)
+                || (!arrivals.isEmpty() && arrivals.element().until() <= time);
+    }
+
+    /** Ends the grace periods that were over at this time. All records from before that time must have been read. */
     public void tick(long now) {
         while (!recent.isEmpty() && recent.element().until() <= now) {
             endOldestGracePeriod();

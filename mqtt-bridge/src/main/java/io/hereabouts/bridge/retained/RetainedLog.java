@@ -99,6 +99,9 @@ final class RetainedLog {
         }
         if (record.value() == null) {
             feed.cleared(key, version);
+            if (record.headers().lastHeader(RetainedWriter.REPLACED) == null) {
+                feed.announceClearing(key, version);
+            }
             return table.clear(key, version);
         }
         if (isUnknown) {

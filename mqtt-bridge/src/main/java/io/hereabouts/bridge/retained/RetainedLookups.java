@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -93,6 +94,9 @@ final class RetainedLookups {
      */
     private record NeedsMembers(RetainedLookup lookup, long until) {}
 
+    /** The grace periods that end within this time share one request to Kafka. */
+    private static final long GRACE_END_MILLIS = 1_000;
+
     private final Source source;
     private final RetainedTable table;
     private final RetainedFeed feed;
@@ -105,6 +109,7 @@ final class RetainedLookups {
     private final AtomicReference<@Nullable Set<NeighborhoodId>> update = new AtomicReference<>();
 
     private final Set<NeighborhoodId> followed = new HashSet<>();
+    private CompletableFuture<Void> graceEnd = CompletableFuture.completedFuture(null);
     private Set<NeighborhoodId> subscribed = Set.of();
     private RetainedState retained = new RetainedState.Idle();
     private MembersState members = new MembersState.Outdated(Long.MAX_VALUE);
@@ -150,6 +155,7 @@ final class RetainedLookups {
      * @param routed tests whether the routing watermark has passed a message
      */
     void advance(Predicate<Retained> routed) throws InterruptedException {
+        endGracePeriods();
         if (retained instanceof RetainedState.Idle && hasSubmitted()) {
             // The lookups are listed before the end offsets are fetched, so that the offsets are new enough for all.
             List<RetainedLookup> lookups = List.copyOf(submitted);
@@ -168,6 +174,16 @@ final class RetainedLookups {
             for (int i = 0; i < loading.lookups(); i++) {
                 feed.search(needMembers.remove().lookup(), routed, clock.millis());
             }
+        }
+    }
+
+    /** A grace period ends only when its records have been read, because Kafka or the reader may have stalled. */
+    private void endGracePeriods() {
+        long now = clock.millis();
+        if (graceEnd.isDone() && feed.hasGracePeriodEndingBy(now - GRACE_END_MILLIS)) {
+            var lookup = new RetainedLookup(List.of(), /* resumes= */ true, new CompletableFuture<>());
+            graceEnd = lookup.result().thenRun(() -> feed.tick(now));
+            submit(lookup);
         }
     }
 

@@ -82,6 +82,11 @@ public abstract class RetainedMessage {
         return key;
     }
 
+    /** Returns whether subscribers are to get an empty message in place of this one. */
+    boolean isCleared() {
+        return false;
+    }
+
     final @Nullable Location location() {
         return location;
     }

@@ -148,13 +148,14 @@ public final class RetainedMoves implements MoveListener {
     /** Returns whether the search has queued a message at once. */
     private boolean searchAfterMove(String client, @Nullable Location from, Location to, long copiesAtMove) {
         versions.subscriberMoved();
-        if (places.isEmpty()) {
+        if (places.isEmpty() && !clients.of(client).isCatchingUp()) {
             return false;
         }
         boolean isJitter = isJitter(from, to);
         for (Subscription each : subscriptions.ofClient(client)) {
-            var trail = new Trail(each.constraint(), List.of(placeOf(each, from)), placeOf(each, to), copiesAtMove, isJitter);
-            queueOf(client).add(each.key(), trail, /* isAssumed= */ false);
+            var trail = new Trail(
+                    each.constraint(), List.of(placeOf(each, from)), placeOf(each, to), copiesAtMove, isJitter);
+            add(each, trail, /* isAssumed= */ false);
         }
         long copies = senders.copies().count();
         search(client, NANOS_PER_MOVE);
@@ -169,15 +170,32 @@ public final class RetainedMoves implements MoveListener {
                 && isJitter(before.center(), after.center());
         Location location = subscriptions.locations().of(client);
         var origins = List.of(new Move.Place(location, from));
-        var trail = new Trail(follower.constraint(), origins, placeOf(follower, location), senders.copies().count(), isJitter);
+        var trail = new Trail(
+                follower.constraint(),
+                origins,
+                placeOf(follower, location),
+                senders.copies().count(),
+                isJitter);
         var _ = routed.whenComplete((done, failure) -> {
             versions.subscriberMoved();
             if (!places.isEmpty()) {
                 boolean isAssumed = from == null && clients.of(client).isCatchingUp();
-                queueOf(client).add(follower.key(), trail, isAssumed);
+                add(follower, trail, isAssumed);
                 search(client, NANOS_PER_MOVE);
             }
         });
+    }
+
+    /**
+     * The move of a session that is catching up is searched again afterward. The session may have passed the delivery
+     * of a new message before the move, and the index may not have that message yet.
+     */
+    private void add(Subscription subscription, Trail trail, boolean isAssumed) {
+        MoveQueue queue = queueOf(subscription.client());
+        queue.add(subscription.key(), trail, isAssumed);
+        if (!isAssumed && clients.of(subscription.client()).isCatchingUp()) {
+            queue.add(subscription.key(), trail, /* isAssumed= */ true);
+        }
     }
 
     private static boolean isJitter(@Nullable Location from, Location to) {
@@ -204,7 +222,8 @@ public final class RetainedMoves implements MoveListener {
         if (!places.isEmpty()) {
             long copies = senders.copies().count();
             subscriptions.ofClient(client).stream().filter(mayHaveMoved).forEach(each -> {
-                var trail = new Trail(each.constraint(), List.of(NOWHERE), /* destination= */ null, copies, /* isJitter= */ false);
+                var trail = new Trail(
+                        each.constraint(), List.of(NOWHERE), /* destination= */ null, copies, /* isJitter= */ false);
                 queueOf(client).add(each.key(), trail, /* isAssumed= */ true);
             });
         }
@@ -281,8 +300,8 @@ public final class RetainedMoves implements MoveListener {
         WorkBudget budget = WorkBudget.UNLIMITED.limitedTo(steps, "the search takes too much work");
         List<Found> found = new ArrayList<>();
         try {
-            moves.forEach(each -> found.add(new Found(
-                    each.move(), each.trail(), each.move().search(places, messagesPerMove, budget))));
+            moves.forEach(each -> found.add(
+                    new Found(each.move(), each.trail(), each.move().search(places, messagesPerMove, budget))));
         } catch (TooComplexException e) {
             return Optional.empty();
         }

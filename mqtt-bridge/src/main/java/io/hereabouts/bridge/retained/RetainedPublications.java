@@ -24,17 +24,15 @@ import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The retained messages of an ordinary edge. This class keeps the last publication with RETAIN for each topic name and
  * entity. It delivers that publication to new subscriptions, and to existing subscriptions when the entity enters their
  * neighborhood, or when they move to the publication's place. Confined to the edge loop once started.
  */
-public final class RetainedPublications implements RetainedSource, DeliveryInterceptor {
+public final class RetainedPublications implements RetainedSource {
 
     private final EdgeConfig config;
     private final Admin admin;
@@ -80,9 +78,9 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         var search = RetainedDeliveries.searchThrough(reader::submit);
         this.senders =
                 new RetainedSenders(subscriptions, clients, outboxes, fanOut, loop, loop.clock(), MONOTONIC, search);
-        this.deliveries =
-                new RetainedDeliveries(subscriptions, table, outboxes, senders, loop, MONOTONIC, reader::submit);
         this.versions = new LiveVersions(table.places(), clients, senders, Routed::position, MONOTONIC);
+        this.deliveries = new RetainedDeliveries(
+                subscriptions, table, outboxes, senders, versions, loop, MONOTONIC, reader::submit);
         this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, versions);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
@@ -123,22 +121,12 @@ public final class RetainedPublications implements RetainedSource, DeliveryInter
         return catalog;
     }
 
-    public LiveVersions versions() {
-        return versions;
+    public List<DeliveryInterceptor> interceptors() {
+        return List.of(deliveries, versions);
     }
 
     @Override
     public MoveListener moves() {
         return moves;
-    }
-
-    @Override
-    public @Nullable Predicate<Subscription> restrict(Routed routed, long now) {
-        return deliveries.restrict(routed.position(), MONOTONIC.millis());
-    }
-
-    @Override
-    public List<Long> intercept(Routed routed, List<Long> handles, boolean live, long now) {
-        return deliveries.intercept(routed, handles, live);
     }
 }

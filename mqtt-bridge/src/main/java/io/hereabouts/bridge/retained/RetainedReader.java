@@ -53,7 +53,7 @@ final class RetainedReader {
      * The longest time that a SUBSCRIBE waits for the search of its retained messages. After this time the subscription
      * starts without them, so they may arrive after live messages.
      */
-    private static final long LOOKUP_MILLIS = 3_000;
+    static final long LOOKUP_MILLIS = 3_000;
 
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final Duration WAITING = Duration.ofMillis(50);
@@ -208,7 +208,6 @@ final class RetainedReader {
         members.followGenerations();
         lookups.advance(routed);
         long now = MONOTONIC.millis();
-        feed.tick(now);
         if (feed.isWaiting() && now >= candidatesAt) {
             candidatesAt = now + WAITING.toMillis() / 2;
             watermark.refresh(generations.get());

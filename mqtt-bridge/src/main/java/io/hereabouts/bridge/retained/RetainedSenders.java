@@ -3,6 +3,7 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.delivery.FanOut;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.delivery.Recipient;
+import io.hereabouts.bridge.delivery.Routed;
 import io.hereabouts.bridge.outbox.Outboxes;
 import io.hereabouts.bridge.outbox.Placeholder;
 import io.hereabouts.bridge.runtime.ClientTable;
@@ -136,9 +137,13 @@ public final class RetainedSenders {
         if (!move.subscription().neighborhood().hasMembers()) {
             return send(move, found, isMissing);
         }
-        return search.find(move.subscription(), found.stream().map(RetainedMessage::key).toList())
-                .thenApply(ofMembers -> ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet()))
-                .thenApply(keys -> found.stream().filter(each -> keys.contains(each.key())).toList())
+        return search.find(
+                        move.subscription(),
+                        found.stream().map(RetainedMessage::key).toList())
+                .thenApply(ofMembers ->
+                        ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet()))
+                .thenApply(keys ->
+                        found.stream().filter(each -> keys.contains(each.key())).toList())
                 .thenComposeAsync(ofMembers -> send(move, ofMembers, isMissing), loop);
     }
 
@@ -184,7 +189,8 @@ public final class RetainedSenders {
         offer(subscription, retained, message, /* foundAt= */ null);
     }
 
-    private void offer(Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place foundAt) {
+    private void offer(
+            Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place foundAt) {
         recipientOf(subscription, retained, message, foundAt)
                 .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, clock.millis()));
     }
@@ -201,7 +207,13 @@ public final class RetainedSenders {
         if (recipient.isPresent() && Move.canSend(subscription, retained.hasGeofence())) {
             copies.add(subscription, retained.key(), retained.position());
         }
-        return recipient;
+        return retained.isCleared() ? recipient.map(each -> each.asClearingOf(message)) : recipient;
+    }
+
+    /** See {@link Outboxes#hasPassed}. */
+    boolean hasPassed(Subscription subscription, Routed routed) {
+        return outboxes.hasPassed(
+                subscription.client(), routed.position(), routed.ref().offset());
     }
 
     /** Returns whether one of the client's {@link RecentCopies} may have been dropped from its queue. */
@@ -262,7 +274,8 @@ public final class RetainedSenders {
 
         Sender(
                 @Nullable Function<Subscription, List<? extends RetainedMessage>> matches,
-                BiPredicate<Subscription, RetainedMessage> isMissing, Move.@Nullable Place foundAt) {
+                BiPredicate<Subscription, RetainedMessage> isMissing,
+                Move.@Nullable Place foundAt) {
             this.foundAt = foundAt;
             this.isMissing = isMissing;
             this.matches = matches;
@@ -376,7 +389,8 @@ public final class RetainedSenders {
                 RetainedMessage retained = snapshot.poll();
                 if (retained == null || current == null) {
                     snapshots.remove();
-                } else if ((foundAt != null || retained.mayBeIn(subscriptions.areaOf(current))) && isMissing.test(current, retained)) {
+                } else if ((foundAt != null || retained.mayBeIn(subscriptions.areaOf(current)))
+                        && isMissing.test(current, retained)) {
                     bytes += retained.ref().size();
                     geofenceCharacters += retained.geofenceCharacters();
                     Message message = retained.message();

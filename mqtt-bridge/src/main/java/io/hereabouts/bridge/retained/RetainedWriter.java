@@ -3,6 +3,7 @@ package io.hereabouts.bridge.retained;
 import io.hereabouts.bridge.publish.KafkaPublicationLookup;
 import io.hereabouts.bridge.publish.PublicationWriter;
 import io.hereabouts.bridge.publish.Publishing;
+import io.hereabouts.bridge.publish.RetainedClearing;
 import io.hereabouts.bridge.runtime.EdgeProducer;
 import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationLookup.Retainer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedWriter.class);
+
+    /** The header of a tombstone that only removes a replaced message, of which subscribers must not be told. */
+    static final String REPLACED = "replaced";
 
     private final PublicationWriter publications;
     private final EdgeProducer producer;
@@ -155,7 +159,12 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
         // message may come from a field edge with a wrong clock.
         long time = Math.max(0, Math.min(message.getEventTime(), clock.millis()));
         boolean clears = !message.getPayload().hasRemaining();
-        return record(new RetainedKey(message.getTopic(), entity), at.headers(), time, clears ? null : framed, user);
+        var record =
+                record(new RetainedKey(message.getTopic(), entity), at.headers(), time, clears ? null : framed, user);
+        if (RetainedClearing.isReplacement(message)) {
+            record.headers().add(REPLACED, new byte[0]);
+        }
+        return record;
     }
 
     private ProducerRecord<byte[], byte[]> record(

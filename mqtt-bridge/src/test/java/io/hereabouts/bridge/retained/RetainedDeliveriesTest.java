@@ -68,8 +68,10 @@ class RetainedDeliveriesTest {
             () -> Instant.EPOCH,
             RetainedDeliveries.searchThrough(this::answer));
 
+    private final LiveVersions versions =
+            new LiveVersions(table.places(), edge.clients(), senders, Routed::position, () -> Instant.EPOCH);
     private final RetainedDeliveries deliveries = new RetainedDeliveries(
-            subscriptions, table, edge.outboxes(), senders, loop::add, () -> Instant.EPOCH, this::answer);
+            subscriptions, table, edge.outboxes(), senders, versions, loop::add, () -> Instant.EPOCH, this::answer);
     private final Retained retained = kept("a", "e", 10);
 
     @BeforeEach
@@ -128,6 +130,7 @@ class RetainedDeliveriesTest {
                 "e",
                 RetainedRecord.publication("a", String.valueOf(offset), null),
                 at(offset),
+                0,
                 List.of(neighborhoods).stream().map(NeighborhoodId::handle).toList());
     }
 
@@ -183,7 +186,7 @@ class RetainedDeliveriesTest {
                 .setRetain(false)
                 .setUserProperties(List.of(FeedMark.REFRESH.toProperty()))
                 .build();
-        deliveries.live("e", refresh, at(11), List.of(HERE.handle()));
+        deliveries.live("e", refresh, at(11), 0, List.of(HERE.handle()));
 
         handOut(retained, Set.of(s), Map.of());
 
@@ -258,11 +261,11 @@ class RetainedDeliveriesTest {
                 routed.ref(),
                 new Message("e", retained.message().publication(), 0, null, null));
 
-        deliveries.intercept(ofEntity, List.of(HERE.handle()), false);
+        deliveries.intercept(ofEntity, List.of(HERE.handle()), false, 0);
         handOut(retained, Set.of(s), Map.of());
         assertThat(clients()).containsExactly("s");
 
-        deliveries.intercept(ofEntity, List.of(HERE.handle()), true);
+        deliveries.intercept(ofEntity, List.of(HERE.handle()), true, 0);
         handOut(retained, Set.of(s), Map.of());
         assertThat(clients()).as("not after a live delivery").containsExactly("s");
     }
@@ -320,6 +323,7 @@ class RetainedDeliveriesTest {
                 Keys.ofPublisher("b"),
                 RetainedRecord.publication("a", "b", null),
                 new SourcePosition(1, 1, 3),
+                0,
                 List.of(HERE.handle()));
         handOut(kept("a", Keys.ofPublisher("a"), 10), Set.of(s), Map.of());
         assertThat(link.publishes()).isEmpty();

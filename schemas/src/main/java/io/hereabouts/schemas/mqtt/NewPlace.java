@@ -39,8 +39,8 @@ public record NewPlace(
         properties.add(new UserProperty(LOCATION, location == null ? "" : location.lon() + " " + location.lat()));
         String text = Objects.toString(geofence, "");
         for (int from = 0; from < text.length(); from += PART_CHARACTERS) {
-            properties.add(new UserProperty(
-                    GEOFENCE, text.substring(from, Math.min(text.length(), from + PART_CHARACTERS))));
+            properties.add(
+                    new UserProperty(GEOFENCE, text.substring(from, Math.min(text.length(), from + PART_CHARACTERS))));
         }
         return properties;
     }

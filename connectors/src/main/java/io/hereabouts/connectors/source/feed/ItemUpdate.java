@@ -1,12 +1,9 @@
 package io.hereabouts.connectors.source.feed;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.hereabouts.connectors.replay.FeedItem;
 import io.hereabouts.model.geofence.Location;
-import io.hereabouts.rules.device.Metadata;
 import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.FeedMark;
@@ -14,7 +11,6 @@ import io.hereabouts.schemas.mqtt.NewPlace;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +76,9 @@ record ItemUpdate(ItemTimes times, FeedMark mark, String payload, List<String> f
     /** Returns whether the item's geofence may have left a part of the area that it has covered. */
     boolean mayVacateArea() {
         PublishedItem last = last();
-        return last != null && last.geofence() != null && !place().equals(new NewPlace(last.location(), last.geofence()));
+        return last != null
+                && last.geofence() != null
+                && !place().equals(new NewPlace(last.location(), last.geofence()));
     }
 
     NewPlace place() {
