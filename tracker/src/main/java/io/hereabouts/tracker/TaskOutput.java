@@ -3,6 +3,7 @@ package io.hereabouts.tracker;
 import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.kafka.OwnPositionHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
@@ -24,14 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of a task to the Kafka topics {@code events}, {@code state} and {@code contributions}, and asks
- * for their commit. Confined to the task's stream thread.
+ * for their commit.
+ *
+ * <p>A commit stops the stream thread until Kafka has synced each partition that was written. What only replays have
+ * changed is therefore committed later than live data, and does not keep the tracker committing for as long as a replay
+ * runs. Confined to the task's stream thread.
  */
 final class TaskOutput {
 
-    /** The time for which a transaction stays open after its first event. */
+    /** The time for which a transaction stays open after its first live event. */
     private static final Duration EVENT_COMMIT_DELAY = Duration.ofMillis(45);
 
-    /** The time for which a transaction without events stays open after its first change. */
+    /** The time for which a transaction without live events stays open after its first change. */
     private static final Duration STATE_COMMIT_DELAY = Duration.ofMillis(250);
 
     private final ProcessorContext<byte[], byte[]> context;
@@ -58,7 +63,12 @@ final class TaskOutput {
         for (ReplayPeriod period : periods) {
             Publication notice = PublicationSink.command(TrackerEvent.PUBLISHER, ReplayPeriod.TOPIC, period.toJson())
                     .build();
-            forward(TrackerTopology.EVENTS, entity, Framing.encode(notice), new RecordHeaders());
+            forward(
+                    TrackerTopology.EVENTS,
+                    entity,
+                    Framing.encode(notice),
+                    new RecordHeaders(),
+                    Commits.REGULAR_INTERVAL);
         }
     }
 
@@ -69,20 +79,30 @@ final class TaskOutput {
                     TrackerTopology.EVENTS,
                     entity,
                     Framing.encode(event.toPublication(names, replayOf.apply(event))),
-                    new RecordHeaders());
+                    new RecordHeaders(),
+                    commitDelayOf(event));
             if (event.isPublished()) {
                 metrics.event(event);
             }
         }
     }
 
-    void state(String entity, String owner, boolean hasOwnPosition, EntityState state) {
+    private static Duration commitDelayOf(TrackerEvent event) {
+        if (!event.isReplayed()) {
+            return EVENT_COMMIT_DELAY;
+        }
+        return event.isPublished() ? STATE_COMMIT_DELAY : Commits.REGULAR_INTERVAL;
+    }
+
+    /** Writes the latest state of an entity, which is the part of {@code tracked} that applications read. */
+    void state(String entity, TrackedEntity tracked, EntityState state) {
         Headers headers = new RecordHeaders();
-        UserHeader.write(headers, owner.equals(Report.NO_USER) ? null : owner);
-        if (hasOwnPosition) {
+        UserHeader.write(headers, tracked.getOwner().equals(Report.NO_USER) ? null : tracked.getOwner());
+        if (tracked.getHasOwnPosition()) {
             OwnPositionHeader.write(headers);
         }
-        forward(TrackerTopology.STATE, entity, Framing.encode(state), headers);
+        Duration commitDelay = Tracks.isOnlyReplayed(tracked) ? Commits.REGULAR_INTERVAL : STATE_COMMIT_DELAY;
+        forward(TrackerTopology.STATE, entity, Framing.encode(state), headers, commitDelay);
     }
 
     void stateTombstone(String entity) {
@@ -117,13 +137,27 @@ final class TaskOutput {
         forward(TrackerTopology.EVENTS, entity, Framing.encode(expiry), new RecordHeaders());
     }
 
+    /** Asks for the commit of what replays have changed, as soon as if it were live state. */
+    void commitSoon() {
+        commits.scheduleWithin(context, STATE_COMMIT_DELAY);
+    }
+
     /** Asks for the commit of a change to the state store. */
     void storeChanged() {
         commits.scheduleWithin(context, Commits.REGULAR_INTERVAL);
     }
 
     private void forward(String sink, String key, byte @Nullable [] value, Headers headers) {
-        commits.scheduleWithin(context, sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY);
+        forward(
+                sink,
+                key,
+                value,
+                headers,
+                sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY);
+    }
+
+    private void forward(String sink, String key, byte @Nullable [] value, Headers headers, Duration commitDelay) {
+        commits.scheduleWithin(context, commitDelay);
         context.forward(
                 new Record<>(key.getBytes(StandardCharsets.UTF_8), value, context.currentSystemTimeMs(), headers),
                 sink);

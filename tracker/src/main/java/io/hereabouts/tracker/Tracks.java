@@ -8,6 +8,7 @@ import io.hereabouts.tracker.aggregate.Contributions;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.entity.EntityStore;
 import io.hereabouts.tracker.entity.EntityTrack;
+import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.StateBudget;
 import io.hereabouts.tracker.message.TrackerEvent;
 import io.hereabouts.tracker.rules.ResolvedRules;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,12 @@ final class Tracks {
     /** The minimum time between two records about the same entity in the Kafka topic {@code state}. */
     private static final long WRITE_INTERVAL_MILLIS = 1_000;
 
+    /** The time in Kafka after which a replayed publication shows that its replay is faster than the task. */
+    private static final long BACKLOG_MILLIS = 250;
+
+    /** The longest time between two records in {@code state} about an entity whose replay is faster than the task. */
+    private static final long BACKLOG_WRITE_INTERVAL_MILLIS = 5_000;
+
     private final ProcessorContext<byte[], byte[]> context;
     private final EntityStore store;
     private final Supplier<ResolvedRules> rules;
@@ -54,7 +62,10 @@ final class Tracks {
      * change, the oldest first. A punctuation writes an entity only a second after that time, because it is cheaper if
      * the entity's next publication writes it.
      */
-    private final Map<String, Long> unwritten = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> unwritten = new LinkedHashMap<>();
+
+    /** The time at which the task has applied its last publication, in milliseconds since 1970. */
+    private long appliedAt;
 
     Tracks(
             ProcessorContext<byte[], byte[]> context,
@@ -107,6 +118,31 @@ final class Tracks {
         return store.getIfReadable(entity);
     }
 
+    /** Returns whether replays have published about an entity, and nothing else has. */
+    static boolean isOnlyReplayed(TrackedEntity state) {
+        return state.getFix() == null
+                && state.getPayloads().isEmpty()
+                && !state.getReplays().isEmpty();
+    }
+
+    /**
+     * Saves an entity after a publication, like {@link #save(String, TrackedEntity, EntityTrack)}. While a replay has a
+     * backlog, its entities are written to {@code state} less often, because a write costs as much as several rows, and
+     * the next rows would replace it at once. Aggregates still get each contribution.
+     */
+    boolean saveAfter(Report report, @Nullable TrackedEntity stored, EntityTrack track) {
+        long now = context.currentSystemTimeMs();
+        appliedAt = now;
+        boolean isPostponed = stored != null
+                && !report.isLive()
+                && !report.isResult()
+                && isOnlyReplayed(stored)
+                && stored.getContributions().isEmpty()
+                && now - report.appendedAt() > BACKLOG_MILLIS
+                && Math.abs(now - stored.getWrittenAt()) < BACKLOG_WRITE_INTERVAL_MILLIS;
+        return save(report.entity(), stored, track, isPostponed);
+    }
+
     /**
      * Saves an entity in the state store, and writes its events. The entity is also written to the Kafka topic
      * {@code state}, unless it was written there less than a second ago, or there is nothing to say about it yet.
@@ -114,10 +150,15 @@ final class Tracks {
      * @return false if nothing was written, because the state is too large
      */
     boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track) {
+        return save(entity, stored, track, /* isPostponed= */ false);
+    }
+
+    /** @param isPostponed whether the write to {@code state} waits for another second */
+    private boolean save(String entity, @Nullable TrackedEntity stored, EntityTrack track, boolean isPostponed) {
         long now = context.currentSystemTimeMs();
         long writtenAt = stored == null ? 0 : stored.getWrittenAt();
         boolean isListed = writtenAt != 0 || track.isWorthListing();
-        boolean writes = isListed && hasIntervalPassed(writtenAt, now);
+        boolean writes = isListed && !isPostponed && hasIntervalPassed(writtenAt, now);
         if (writes) {
             track.recordOpenVisits();
             track.updateContributions(timers.processed());
@@ -133,8 +174,10 @@ final class Tracks {
         output.events(entity, track.events(), track::replayOf);
         track.contributionRecords().forEach(output::contribution);
         if (writes) {
-            output.state(entity, state.getOwner(), state.getHasOwnPosition(), track.toLatestState());
+            output.state(entity, state, track.toLatestState());
             unwritten.remove(entity);
+        } else if (isPostponed) {
+            unwritten.putLast(entity, now);
         } else if (isListed) {
             unwritten.putIfAbsent(entity, now);
         }
@@ -183,6 +226,10 @@ final class Tracks {
         for (String entity : due) {
             unwritten.remove(entity);
             refresh(entity, Uptime.NONE);
+        }
+        // A replay has ended or pauses, so no larger transaction is worth waiting for.
+        if (!due.isEmpty() && Math.abs(now - appliedAt) > BACKLOG_MILLIS) {
+            output.commitSoon();
         }
     }
 

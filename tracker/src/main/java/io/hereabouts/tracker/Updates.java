@@ -75,7 +75,7 @@ final class Updates {
         for (TrackerLimit limit : track.reachedLimits()) {
             limits.note(limit, entity);
         }
-        boolean isSaved = tracks.save(entity, stored, track);
+        boolean isSaved = tracks.saveAfter(report, stored, track);
         if (report.clearsResult()) {
             deleteIfEmpty(entity);
         }

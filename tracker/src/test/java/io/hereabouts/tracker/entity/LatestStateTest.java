@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LatestStateTest {
 
@@ -164,6 +166,25 @@ class LatestStateTest {
         assertThat(van().getFix().getLon()).isEqualTo(25);
         tracker.pass(Duration.ofMinutes(1));
         assertThat(tracker.readStateRecords()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 400, 3", "true, 200, 12", "false, 400, 10"})
+    void shouldWriteLessOftenOnlyForAReplayWithABacklogAndStillWriteItsEnd(boolean isReplayed, int waited, int writes)
+            throws Exception {
+        int rows = 12_000 / waited;
+        for (int i = 1; i <= rows; i++) {
+            tracker.beginBacklog();
+            Publication.Builder fix = tracker.fix(i, 1);
+            tracker.publish("van/7", isReplayed ? TrackerDriver.replayed(fix, i) : fix);
+            tracker.passWithBacklog(Duration.ofMillis(waited));
+            tracker.processBacklog(1);
+        }
+        assertThat(tracker.readStateRecords()).isEqualTo(writes);
+
+        tracker.pass(Duration.ofSeconds(1));
+
+        assertThat(van().getFix().getLon()).isEqualTo(rows);
     }
 
     @Test
