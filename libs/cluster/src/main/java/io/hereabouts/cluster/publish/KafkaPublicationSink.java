@@ -130,7 +130,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         try {
             LazyPlaces places = names == null ? null : started.add(new LazyPlaces(kafka, topics, names));
             GenerationsTopic generations = started.add(GenerationsTopic.follow(
-                    kafka, "hereabouts-replay-generations", topics, deliveryTimeout, change -> {}));
+                    kafka, "hereabouts-replay-generations", now, deliveryTimeout, change -> {}));
             ReplayThrottle throttle = started.add(ReplayThrottle.start(
                     kafka,
                     "hereabouts-replay-lag",

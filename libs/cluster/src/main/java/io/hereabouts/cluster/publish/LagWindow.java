@@ -12,7 +12,11 @@ import java.util.Map;
  * <p>The <em>watermark</em> is the latest moment up to which the group has committed the records of all partitions. Of
  * the records of the last 4 s, as many may be after the watermark as are before it, plus a constant. The watermark then
  * stays about 2 s old, however fast the slowest partition is read. If the watermark is older than 4 s, the group's lag
- * is limited to the constant. Not thread-safe.
+ * is limited to the constant.
+ *
+ * <p>At least half of the records that the group has committed in these 4 s count as being before the watermark. The
+ * window would otherwise collapse whenever a burst of records leaves that period, and the group would run out of work.
+ * Not thread-safe.
  */
 final class LagWindow {
 
@@ -23,6 +27,10 @@ final class LagWindow {
 
         long records() {
             return offsets.values().stream().mapToLong(Offsets::end).sum();
+        }
+
+        long committed() {
+            return offsets.values().stream().mapToLong(Offsets::position).sum();
         }
 
         boolean isCommittedIn(Map<Integer, Offsets> later) {
@@ -44,11 +52,12 @@ final class LagWindow {
     long available(Map<Integer, Offsets> offsets, long now) {
         recent.add(new Sample(now, offsets));
         recent.removeIf(sample -> now - sample.time() > HISTORY_MILLIS);
+        long committed = recent.getLast().committed() - recent.getFirst().committed();
         long before = 0;
         long after = offsets.values().stream().mapToLong(Offsets::lag).sum();
         for (Sample sample : recent) {
             if (sample.isCommittedIn(offsets)) {
-                before = sample.records() - recent.getFirst().records();
+                before = Math.max(sample.records() - recent.getFirst().records(), committed / 2);
                 after = recent.getLast().records() - sample.records();
             }
         }

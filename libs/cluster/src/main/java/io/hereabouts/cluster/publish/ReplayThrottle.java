@@ -1,9 +1,8 @@
 package io.hereabouts.cluster.publish;
 
-import io.hereabouts.runtime.kafka.ConsumerGroups;
-import io.hereabouts.runtime.kafka.ConsumerGroups.Offsets;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.KafkaPing;
+import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.DaemonThreads;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -122,10 +121,7 @@ public final class ReplayThrottle implements AutoCloseable {
             isInDemand = false;
         }
         try {
-            TopicCatalogue topics = published.get();
-            Limit routers = limitOf("routers", topics.routerGroup(), topics.publications());
-            Limit trackers = limitOf("trackers", topics.trackerGroup(), topics.publications());
-            Limit limit = routers.permits() < trackers.permits() ? routers : trackers;
+            Limit limit = measure(published.get());
             cause = limit.cause();
             logLongWait(limit);
             grant(Math.max(MINIMUM_PER_TICK, limit.permits())).forEach(permit -> permit.complete(null));
@@ -134,32 +130,48 @@ public final class ReplayThrottle implements AutoCloseable {
         }
     }
 
-    private Limit limitOf(String role, String group, String topic) throws InterruptedException {
+    /** Returns the lower of the limits of the two consumer groups. */
+    private Limit measure(TopicCatalogue topics) throws InterruptedException {
         try {
             if (admin == null) {
                 admin = Admin.create(KafkaPing.withShortTimeouts(kafka, clientId));
             }
-            ConsumerGroups groups = new ConsumerGroups(admin);
-            if (groups.members(group).orElse(0) == 0) {
-                return Limit.NONE;
-            }
-            Map<Integer, Offsets> offsets = groups.offsets(group, topic);
-            long available = windows.computeIfAbsent(group, absent -> new LagWindow())
-                    .available(offsets, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-            return new Limit(available, "the " + role);
-        } catch (ExecutionException | KafkaException e) {
-            if (e.getCause() instanceof RetriableException) {
-                return new Limit(0, "Kafka to report the lag of the " + role);
-            }
-            if (unreadable.add(group)) {
-                LOG.warn(
-                        "Failed to describe consumer group {}, so history is published without waiting for the {}: {}",
-                        group,
-                        role,
-                        e.getMessage());
-            }
-            return Limit.NONE;
+        } catch (KafkaException e) {
+            return afterFailure("routers", topics.routerGroup(), e);
         }
+        LagQuery query = LagQuery.send(
+                admin,
+                List.of(topics.routerGroup(), topics.trackerGroup()),
+                TopicAdmin.partitions(topics.publications(), topics.partitions()));
+        Limit routers = limitOf("routers", topics.routerGroup(), query);
+        Limit trackers = limitOf("trackers", topics.trackerGroup(), query);
+        return routers.permits() < trackers.permits() ? routers : trackers;
+    }
+
+    private Limit limitOf(String role, String group, LagQuery query) throws InterruptedException {
+        try {
+            return query.offsetsOf(group)
+                    .map(offsets -> windows.computeIfAbsent(group, absent -> new LagWindow())
+                            .available(offsets, TimeUnit.NANOSECONDS.toMillis(System.nanoTime())))
+                    .map(available -> new Limit(available, "the " + role))
+                    .orElse(Limit.NONE);
+        } catch (ExecutionException e) {
+            return afterFailure(role, group, e);
+        }
+    }
+
+    private Limit afterFailure(String role, String group, Exception failure) {
+        if (failure.getCause() instanceof RetriableException) {
+            return new Limit(0, "Kafka to report the lag of the " + role);
+        }
+        if (unreadable.add(group)) {
+            LOG.warn(
+                    "Failed to describe consumer group {}, so history is published without waiting for the {}: {}",
+                    group,
+                    role,
+                    failure.getMessage());
+        }
+        return Limit.NONE;
     }
 
     private void logLongWait(Limit limit) {

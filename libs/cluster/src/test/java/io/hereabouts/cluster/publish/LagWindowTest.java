@@ -78,6 +78,16 @@ class LagWindowTest {
         assertThat(available).isGreaterThan(10_000);
     }
 
+    @Test
+    void shouldKeepTheWindowOpenAfterABurstThatTookTheGroupSeveralSeconds() {
+        LagWindow window = new LagWindow();
+        long available = 0;
+        for (long now = 0; now <= 4_000; now += 250) {
+            available = window.available(Map.of(0, new Offsets(0, 10 * now, 40_000)), now);
+        }
+        assertThat(available).isEqualTo(11_000);
+    }
+
     private void replay(int replays, int seconds) {
         List<LagWindow> windows = Stream.generate(LagWindow::new).limit(replays).toList();
         for (int i = 0; i < seconds * STEPS_PER_SECOND; i++, step++) {
