@@ -5,18 +5,13 @@ import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the cells of a table, and the elements of GPX, into JSON values. Stateless. */
 final class CellValues {
 
-    /**
-     * The syntax of a JSON number, and of fractions such as {@code .5} and {@code +1.5}. Values such as {@code 007} and
-     * {@code +4930} are usually ids. The exponent is limited to 8 digits so that it fits a {@link BigDecimal}.
-     */
-    private static final Pattern NUMBER =
-            Pattern.compile("(-?(0|[1-9]\\d*)|[+-]?(0|[1-9]\\d*)?\\.\\d+)([eE][+-]?\\d{1,8})?");
+    /** The exponent is limited so that it fits a {@link BigDecimal}. */
+    private static final int MAX_EXPONENT_DIGITS = 8;
 
     /**
      * The maximum length of a number. A longer value stays a string, because the time to parse a number grows with the
@@ -40,11 +35,44 @@ final class CellValues {
         if (text.isBlank()) {
             return NullNode.getInstance();
         }
-        return number != null
-                        && number.length() <= MAX_NUMBER
-                        && NUMBER.matcher(number).matches()
+        return number != null && number.length() <= MAX_NUMBER && isNumber(number)
                 ? new WrittenNumber(new BigDecimal(number), text)
                 : TextNode.valueOf(text);
+    }
+
+    /**
+     * Returns whether text is a JSON number, or a fraction such as {@code .5} or {@code +1.5}. Values such as
+     * {@code 007} and {@code +4930} are usually ids.
+     */
+    private static boolean isNumber(String text) {
+        int start = skipOneOf("+-", text, 0);
+        int point = skipDigits(text, start);
+        boolean hasFraction = text.startsWith(".", point);
+        int end = hasFraction ? skipDigits(text, point + 1) : point;
+        boolean hasLeadingZero = point - start > 1 && text.charAt(start) == '0';
+        boolean isDecimal = hasFraction ? end > point + 1 : point > start && text.charAt(0) != '+';
+        return isDecimal && !hasLeadingZero && (end == text.length() || endsWithExponent(text, end));
+    }
+
+    private static boolean endsWithExponent(String text, int from) {
+        int start = skipOneOf("+-", text, from + 1);
+        int digits = text.length() - start;
+        return skipOneOf("eE", text, from) > from
+                && digits > 0
+                && digits <= MAX_EXPONENT_DIGITS
+                && skipDigits(text, start) == text.length();
+    }
+
+    private static int skipOneOf(String characters, String text, int at) {
+        return at < text.length() && characters.indexOf(text.charAt(at)) >= 0 ? at + 1 : at;
+    }
+
+    private static int skipDigits(String text, int from) {
+        int at = from;
+        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+            at++;
+        }
+        return at;
     }
 
     /** A number whose text is that of the file, so that an id such as {@code 1e3} or a time is not changed. */

@@ -2,6 +2,10 @@ package io.hereabouts.connectors.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +21,8 @@ class CellValuesTest {
                 "1.0|1.0",
                 "' 7 '|7",
                 "1e5|1E+5",
+                "1E-12345678|1E-12345678",
+                "1e123456789|\"1e123456789\"",
                 "-.5|-0.5",
                 "+1.5|1.5",
                 "'48,5'|\"48,5\"",
@@ -32,6 +38,20 @@ class CellValuesTest {
             })
     void shouldMakeNumbersOfWhatReadsAsAJsonNumber(String value, String json) {
         assertThat(json(value)).isEqualTo(json);
+    }
+
+    @Test
+    void shouldFindTheSameNumbersAsTheirGrammarInAllShortTexts() {
+        Pattern grammar = Pattern.compile("(-?(0|[1-9]\\d*)|[+-]?(0|[1-9]\\d*)?\\.\\d+)([eE][+-]?\\d{1,8})?");
+        List<String> texts =
+                Lists.cartesianProduct(Collections.nCopies(6, List.of("", "0", "7", ".", "+", "-", "e"))).stream()
+                        .map(characters -> String.join("", characters))
+                        .toList();
+
+        assertThat(texts.stream()
+                        .filter(text -> CellValues.json(text).isNumber()
+                                != grammar.matcher(text).matches()))
+                .isEmpty();
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.hereabouts.schemas.mqtt;
 
+import com.google.common.base.CharMatcher;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 
 /**
  * The user property {@code replay-id}, which all messages of one replay share, as do the events that they cause. An id
@@ -15,7 +15,11 @@ public final class ReplayId {
     /** Stands for the replayed messages without a valid id, such as those of version 4.2.0. They replace nothing. */
     public static final String NONE = "";
 
-    private static final Pattern VALID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final CharMatcher FIRST =
+            CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('A', 'Z')).or(CharMatcher.inRange('0', '9'));
+    private static final CharMatcher ALLOWED =
+            FIRST.or(CharMatcher.anyOf("._-")).precomputed();
+    private static final int MAX_LENGTH = 64;
     private static final int MAX_NAME_LENGTH = 24;
 
     private ReplayId() {}
@@ -31,7 +35,7 @@ public final class ReplayId {
     }
 
     public static boolean isValid(String id) {
-        return VALID.matcher(id).matches();
+        return !id.isEmpty() && id.length() <= MAX_LENGTH && FIRST.matches(id.charAt(0)) && ALLOWED.matchesAllOf(id);
     }
 
     /** Returns the id of a replayed publication, or {@link #NONE}. */

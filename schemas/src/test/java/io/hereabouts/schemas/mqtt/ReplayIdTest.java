@@ -22,4 +22,25 @@ class ReplayIdTest {
                 .matches(start + "-[0-9a-f]{8}")
                 .matches(ReplayId::isValid);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a, true",
+        "7.B_c-, true",
+        "'', false",
+        "-a, false",
+        ".a, false",
+        "a b, false",
+        "aä, false",
+        "a/b, false"
+    })
+    void shouldAcceptOnlyTheCharactersOfAnId(String id, boolean isValid) {
+        assertThat(ReplayId.isValid(id)).isEqualTo(isValid);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64, true", "65, false"})
+    void shouldLimitTheLengthOfAnId(int length, boolean isValid) {
+        assertThat(ReplayId.isValid("a".repeat(length))).isEqualTo(isValid);
+    }
 }
