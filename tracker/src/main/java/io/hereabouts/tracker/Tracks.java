@@ -128,7 +128,7 @@ final class Tracks {
     /**
      * Saves an entity after a publication, like {@link #save(String, TrackedEntity, EntityTrack)}. While a replay has a
      * backlog, its entities are written to {@code state} less often, because a write costs as much as several rows, and
-     * the next rows would replace it at once. Aggregates still get each contribution.
+     * the next rows would replace it at once. Aggregates prevent this, because a write also updates their members.
      */
     boolean saveAfter(Report report, @Nullable TrackedEntity stored, EntityTrack track) {
         long now = context.currentSystemTimeMs();
@@ -137,9 +137,9 @@ final class Tracks {
                 && !report.isLive()
                 && !report.isResult()
                 && isOnlyReplayed(stored)
-                && stored.getContributions().isEmpty()
                 && now - report.appendedAt() > BACKLOG_MILLIS
-                && Math.abs(now - stored.getWrittenAt()) < BACKLOG_WRITE_INTERVAL_MILLIS;
+                && Math.abs(now - stored.getWrittenAt()) < BACKLOG_WRITE_INTERVAL_MILLIS
+                && rules.get().aggregates().document().aggregates().isEmpty();
         return save(report.entity(), stored, track, isPostponed);
     }
 

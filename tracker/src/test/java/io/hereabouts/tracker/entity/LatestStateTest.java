@@ -169,9 +169,17 @@ class LatestStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 400, 3", "true, 200, 12", "false, 400, 10"})
-    void shouldWriteLessOftenOnlyForAReplayWithABacklogAndStillWriteItsEnd(boolean isReplayed, int waited, int writes)
-            throws Exception {
+    @CsvSource({"true, 400, false, 3", "true, 200, false, 12", "false, 400, false, 10", "true, 400, true, 10"})
+    void shouldWriteLessOftenOnlyForAReplayWithABacklogAndStillWriteItsEnd(
+            boolean isReplayed, int waited, boolean hasAggregate, int writes) throws Exception {
+        if (hasAggregate) {
+            tracker.useRules("""
+                    collections:
+                      districts: {geofences: {stages: [{categories: [district]}]}}
+                    aggregates:
+                      buses: {collection: districts}
+                    """);
+        }
         int rows = 12_000 / waited;
         for (int i = 1; i <= rows; i++) {
             tracker.beginBacklog();
