@@ -329,6 +329,10 @@ components:
             alarm or the geofence is gone or no longer applies to it. `stale` means that the position of a moving
             geofence has become too old. `entered` means that the entity is no longer `outside` the geofences.
             `no-value` means that a value which the condition reads has been removed.
+        held:
+          type: string
+          format: date-time
+          description: In a replayed `cleared` event, the time of the last message during the alarm.
         replayed: {$ref: '#/components/schemas/Replayed'}
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}

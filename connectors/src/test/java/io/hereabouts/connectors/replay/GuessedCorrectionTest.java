@@ -154,7 +154,7 @@ class GuessedCorrectionTest {
     }
 
     private static AppliedReplay applied(String id, long since, long until, Values own) {
-        return new AppliedReplay(id, since, until, 0L, 0L, 1L, false, true, own.payloads(), Map.of(), null);
+        return new AppliedReplay(id, since, until, List.of(), 0L, 0L, 1L, null, true, own.payloads(), Map.of(), null);
     }
 
     private void replayed(String file, int firstDay, int lastDay, String fields) {

@@ -5,6 +5,7 @@ import io.hereabouts.model.geofence.Location;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ sealed interface Change {
      * @param rawPayload the payload as it was published, unless {@code json} is the same
      * @param isRefresh whether the message only says that a feed still lists an unchanged item
      * @param replay the {@linkplain ReplayTable#keyOf key} of the message's replay
+     * @param standsFor the times of the rows behind a new replayed result of an aggregate; null for other messages
      */
     @SuppressWarnings("ArrayRecordComponent") // Messages are compared only by their keys.
     record Message(
@@ -39,7 +41,8 @@ sealed interface Change {
             @Nullable String json,
             byte @Nullable [] rawPayload,
             boolean isRefresh,
-            long replay)
+            long replay,
+            @Nullable ReplayedTimes standsFor)
             implements Change {
 
         /** The shape of all rows that are only a fix. */
@@ -108,7 +111,8 @@ sealed interface Change {
                     json,
                     rawPayload,
                     isRefresh,
-                    replay);
+                    replay,
+                    standsFor);
         }
 
         /** Returns the values that are the same in all duplicates of the publication. */

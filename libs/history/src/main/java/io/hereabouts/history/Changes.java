@@ -28,6 +28,7 @@ import io.hereabouts.schemas.mqtt.ItemRemoval;
 import io.hereabouts.schemas.mqtt.Reading;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -175,7 +176,8 @@ final class Changes {
                 /* json= */ null,
                 /* rawPayload= */ null,
                 /* isRefresh= */ false,
-                replayOf(publication, fix.isLive()));
+                replayOf(publication, fix.isLive()),
+                /* standsFor= */ null);
     }
 
     private long replayOf(Publication publication, boolean isLive) {
@@ -209,7 +211,10 @@ final class Changes {
                 JsonPayloads.storableTextOf(payload),
                 JsonPayloads.textOf(payload) == null ? payload.bytes() : null,
                 mark == FeedMark.REFRESH,
-                replayOf(publication, reading.isLive()));
+                replayOf(publication, reading.isLive()),
+                !reading.isLive() && TrackerTopics.isAggregate(publication.getTopic())
+                        ? ReplayedTimes.ofResult(publication, reading.time())
+                        : null);
     }
 
     /** The result of an aggregate is complete, so it hides the earlier results whatever their fields. */

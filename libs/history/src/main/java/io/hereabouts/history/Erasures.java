@@ -54,6 +54,13 @@ final class Erasures {
             if (stored > 0 || request.task() == null) {
                 pending.add(request);
             }
+            if (isWhole) {
+                sql.update(
+                        "DELETE FROM result_spans WHERE entity BETWEEN ? AND ? AND arrived <= ?",
+                        request.id(),
+                        request.lastId(),
+                        request.requested());
+            }
             if (request.task() != null) {
                 List<String> moving = erasedIds(sql, "moving_geofences", "moving_entity", request, request.task());
                 // The ids must stay for withoutErasedEncounters, although no row will refer to them any more.

@@ -1,18 +1,29 @@
 package io.hereabouts.history;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import io.hereabouts.history.Change.Period;
+import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +36,44 @@ final class ReplayPeriods {
 
     private static final int PERIODS_PER_QUERY = 500;
 
-    private static final String COLUMNS = "replay, first_time, last_time, has_fixes, untested, undetected";
+    private static final String COLUMNS =
+            "replay, first_time, last_time, first_fix, untested, undetected, gaps, tested";
+
+    private static final TypeReference<Map<String, TestedAlarm>> TESTED = new TypeReference<>() {};
 
     /** The stored form of a {@link ReplayPeriod}. Both of its ends are inclusive. */
     record Evaluated(
-            long replay, Instant first, Instant last, boolean hasFixes, Set<String> untested, Set<String> undetected) {
+            long replay,
+            Instant first,
+            Instant last,
+            List<Long> gaps,
+            @Nullable Instant firstFix,
+            Set<String> untested,
+            Map<String, TestedAlarm> tested,
+            Set<String> undetected) {
 
         /** Returns a period for the rows without an id. */
         static Evaluated withoutId(Instant first, Instant last) {
-            return new Evaluated(ReplayTable.NO_ID, first, last, /* hasFixes= */ true, Set.of(), Set.of());
+            return new Evaluated(ReplayTable.NO_ID, first, last, List.of(), first, Set.of(), Map.of(), Set.of());
+        }
+
+        boolean hasFixes() {
+            return firstFix != null;
+        }
+
+        /** Splits the period at its gaps. */
+        Stream<Evaluated> runs() {
+            return ReplayedTimes.of(first.toEpochMilli(), gaps, last.toEpochMilli())
+                    .runs()
+                    .map(run -> new Evaluated(
+                            replay,
+                            Instant.ofEpochMilli(run.first()),
+                            Instant.ofEpochMilli(run.last()),
+                            List.of(),
+                            firstFix,
+                            untested,
+                            tested,
+                            undetected));
         }
 
         boolean contains(Instant time) {
@@ -70,9 +110,19 @@ final class ReplayPeriods {
                 row.getLong(1),
                 sql.time(row, 2),
                 sql.time(row, 3),
-                row.getBoolean(4),
+                Lists.transform(Splitter.on(' ').omitEmptyStrings().splitToList(row.getString(7)), Long::valueOf),
+                sql.optionalTime(row, 4),
                 Set.copyOf(row.getString(5).lines().toList()),
+                testedOf(row.getString(8)),
                 Set.copyOf(row.getString(6).lines().toList()));
+    }
+
+    private static Map<String, TestedAlarm> testedOf(String json) {
+        try {
+            return json.equals("{}") ? Map.of() : JsonMappers.TOLERANT.readValue(json, TESTED);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("The tested alarms of a stored period are invalid: " + json, e);
+        }
     }
 
     /** Returns the periods of the replays that began after a given one, the oldest first. */
@@ -88,13 +138,14 @@ final class ReplayPeriods {
 
     /** Returns whether the positions of a later replay replace an event that is not of an alarm. */
     boolean isReplaced(StoredEvent event) {
-        return laterThan(event.replay()).stream().anyMatch(each -> each.hasFixes && each.contains(event.time()));
+        return laterThan(event.replay()).stream().anyMatch(each -> each.hasFixes() && each.contains(event.time()));
     }
 
-    /** Returns the periods that have tested an alarm or have events of it, the oldest replay first. */
+    /** Returns the runs of the periods that have tested an alarm or have events of it, the oldest replay first. */
     List<Evaluated> testing(String rule, Set<Long> withEvents) {
         return all.stream()
                 .filter(each -> !each.untested.contains(rule) || withEvents.contains(each.replay))
+                .flatMap(Evaluated::runs)
                 .toList();
     }
 
@@ -110,21 +161,21 @@ final class ReplayPeriods {
     @Nullable
     Instant reachOf(long replay) {
         Integer index = indexes.get(replay);
-        if (index == null || !all.get(index).hasFixes) {
+        if (index == null || !all.get(index).hasFixes()) {
             return null;
         }
         Instant last = all.get(index).last;
         boolean isCovered = withFixes.stream().anyMatch(each -> each.contains(last) && each.last.isAfter(last))
-                || laterThan(replay).stream().anyMatch(each -> each.hasFixes && each.contains(last));
+                || laterThan(replay).stream().anyMatch(each -> each.hasFixes() && each.contains(last));
         return isCovered ? last : nextStartAfter(last);
     }
 
-    /** Returns where the next period with positions begins; null if there is none. */
+    /** Returns where the positions of the next period with positions begin; null if there is none. */
     @Nullable
     Instant nextStartAfter(Instant time) {
         return withFixes.stream()
-                .map(Evaluated::first)
-                .filter(time::isBefore)
+                .filter(each -> each.first.isAfter(time))
+                .map(each -> requireNonNull(each.firstFix))
                 .min(Comparator.naturalOrder())
                 .orElse(null);
     }
@@ -146,18 +197,20 @@ final class ReplayPeriods {
             }
         }
         sql.batch(
-                "INSERT INTO replay_periods VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (entity, replay)"
-                        + " DO UPDATE SET untested = excluded.untested, arrived = excluded.arrived, "
+                "INSERT INTO replay_periods (entity, replay, replay_id, first_time, last_time, began, messages,"
+                        + " first_fix, untested, arrived, undetected, gaps, tested) VALUES " + Sql.placeholders(13)
+                        + " ON CONFLICT (entity, replay) DO UPDATE SET untested = excluded.untested,"
+                        + " tested = excluded.tested, gaps = excluded.gaps, arrived = excluded.arrived, "
                         + String.join(
                                 ", ",
                                 ReplayTable.extend("replay_periods", "first_time", "<"),
                                 ReplayTable.extend("replay_periods", "last_time", ">"),
                                 ReplayTable.extend("replay_periods", "messages", ">"),
-                                ReplayTable.extend("replay_periods", "has_fixes", ">")),
+                                "first_fix = coalesce(excluded.first_fix, replay_periods.first_fix)"),
                 periods,
                 each -> {
                     ReplayPeriod period = each.details();
-                    return List.of(
+                    return Arrays.<@Nullable Object>asList(
                             each.entity(),
                             ReplayTable.keyOf(period.replay()),
                             period.replay(),
@@ -165,12 +218,18 @@ final class ReplayPeriods {
                             Instant.ofEpochMilli(period.until()),
                             Instant.ofEpochMilli(period.began()),
                             period.messages(),
-                            period.hasFixes(),
+                            firstFixOf(period),
                             String.join("\n", period.untested()),
                             each.arrived(),
-                            String.join("\n", period.undetected()));
+                            String.join("\n", period.undetected()),
+                            Joiner.on(' ').join(period.gaps()),
+                            JsonMappers.PLAIN.valueToTree(period.tested()).toString());
                 });
         return changed;
+    }
+
+    private static @Nullable Instant firstFixOf(ReplayPeriod period) {
+        return period.firstFix() == null ? null : Instant.ofEpochMilli(period.firstFix());
     }
 
     /** Returns the entity and the replay of a period. */
@@ -187,10 +246,23 @@ final class ReplayPeriods {
                 periods.stream().flatMap(each -> keyOf(each).stream()).toList();
         Map<List<Object>, Evaluated> stored = new HashMap<>();
         sql.scan(new Select(COLUMNS + ", entity", listed, values), row -> {
-            stored.put(List.of(row.getString(7), row.getLong(1)), read(sql, row));
+            stored.put(List.of(row.getString(9), row.getLong(1)), read(sql, row));
             return true;
         });
         return stored;
+    }
+
+    /** Returns whether a period says something new about the times that it has already had. */
+    private static boolean differsWithin(Evaluated before, ReplayPeriod after) {
+        // An alarm that has not been raised after its delay was not raised at the start either.
+        boolean hasPassedDelay = after.tested().values().stream()
+                .mapToLong(alarm -> alarm.since() + alarm.delay())
+                .anyMatch(due -> due > before.last.toEpochMilli() && due <= after.until());
+        return hasPassedDelay
+                || !Objects.equals(before.firstFix, firstFixOf(after))
+                || !before.gaps.equals(after.gaps())
+                || !before.tested.equals(after.tested())
+                || !before.untested.equals(Set.copyOf(after.untested()));
     }
 
     private static Stream<Range<Instant>> changes(@Nullable Evaluated before, ReplayPeriod after) {
@@ -199,7 +271,7 @@ final class ReplayPeriods {
         if (before == null) {
             return Stream.of(Range.closed(first, last));
         }
-        if ((after.hasFixes() && !before.hasFixes) || !before.untested.equals(Set.copyOf(after.untested()))) {
+        if (differsWithin(before, after)) {
             return Stream.of(Range.encloseAll(List.of(first, last, before.first, before.last)));
         }
         return Stream.concat(

@@ -1,57 +1,59 @@
 package io.hereabouts.history;
 
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
+import io.hereabouts.schemas.mqtt.ReplayedTimes.Run;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tells where replays begin, over all their entities. The first result of an aggregate comes seconds after the first
- * row, which can be days of event time. An instance belongs to one transaction. Not thread-safe.
+ * Extends the times of a place's results to the entities that their replay has begun with shortly before. A fast replay
+ * can take a vehicle through a district between two results, so no result names the times of that vehicle. An instance
+ * belongs to one transaction. Not thread-safe.
  */
 final class ReplayStarts {
 
-    /**
-     * The start of a replay.
-     *
-     * @param first its earliest event time
-     * @param began when Kafka stored its first message
-     */
-    record Start(Instant first, Instant began) {}
-
     private final Sql sql;
-    private final Map<Long, Optional<Start>> known = new HashMap<>();
+    private final Map<List<Long>, Long> known = new HashMap<>();
 
     ReplayStarts(Sql sql) {
         this.sql = sql;
     }
 
-    /** Returns null if no period of the replay has been recorded. */
-    @Nullable
-    Start of(long replay) throws SQLException {
-        Optional<Start> start = known.get(replay);
-        if (start == null) {
-            Instant first = minimum("first_time", replay);
-            Instant began = minimum("began", replay);
-            start = first == null || began == null ? Optional.empty() : Optional.of(new Start(first, began));
-            known.put(replay, start);
+    ReplayedTimes extend(long replay, ReplayedTimes times) throws SQLException {
+        List<Run> runs = new ArrayList<>();
+        for (Run run : times.runs().toList()) {
+            runs.add(new Run(startOfRun(replay, run.first()), run.last()));
         }
-        return start.orElse(null);
+        return ReplayedTimes.of(runs.stream());
     }
 
-    /** SQLite finds a minimum in an index only if the query asks for nothing else. */
-    private @Nullable Instant minimum(String column, long replay) throws SQLException {
-        Select select = new Select("min(" + column + ")", "replay_periods").where("replay = ?", replay);
-        return sql.list(select, row -> Optional.ofNullable(sql.optionalTime(row, 1)))
-                .getFirst()
-                .orElse(null);
+    /** Goes back from one start of a period to the next, until a pause is too long. */
+    private long startOfRun(long replay, long time) throws SQLException {
+        long start = time;
+        for (long earlier; (earlier = earliestShortlyBefore(replay, start)) < start; ) {
+            start = earlier;
+        }
+        return start;
     }
 
-    /** Returns the earlier of an event time and the start of a replay. */
-    Instant atMost(long replay, Instant time) throws SQLException {
-        Start start = of(replay);
-        return start == null || start.first.isAfter(time) ? time : start.first;
+    private long earliestShortlyBefore(long replay, long time) throws SQLException {
+        Long earliest = known.get(List.of(replay, time));
+        if (earliest == null) {
+            Instant end = Instant.ofEpochMilli(time);
+            Select first = new Select("first_time", "replay_periods")
+                    .where("replay = ? AND first_time >= ?", replay, end.minus(ReplayedTimes.MAX_PAUSE))
+                    .where("first_time < ?", end)
+                    .then("ORDER BY first_time LIMIT 1");
+            earliest = sql.list(first, row -> sql.time(row, 1)).stream()
+                    .findAny()
+                    .orElse(end)
+                    .toEpochMilli();
+            known.put(List.of(replay, time), earliest);
+        }
+        return earliest;
     }
 }

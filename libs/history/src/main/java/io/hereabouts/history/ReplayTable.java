@@ -124,8 +124,11 @@ final class ReplayTable {
                 "DELETE FROM replays WHERE last_arrived < ? AND NOT is_pending AND NOT EXISTS"
                         + " (SELECT 1 FROM segments WHERE has_replay_ids AND first_arrived <= replays.last_arrived)",
                 before);
-        sql.update(
-                "DELETE FROM replay_periods WHERE arrived < ? AND replay NOT IN (SELECT replay FROM replays)", before);
+        for (String table : List.of("replay_periods", "result_spans")) {
+            sql.update(
+                    "DELETE FROM " + table + " WHERE arrived < ? AND replay NOT IN (SELECT replay FROM replays)",
+                    before);
+        }
         sql.update("DELETE FROM corrections WHERE arrived < ?", before);
     }
 }

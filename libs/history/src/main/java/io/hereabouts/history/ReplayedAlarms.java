@@ -1,14 +1,17 @@
 package io.hereabouts.history;
 
+import com.google.common.collect.Sets;
 import io.hereabouts.history.AddedEvents.Added;
 import io.hereabouts.history.ReplayPeriods.Evaluated;
 import io.hereabouts.history.StoredEvent.Edge;
+import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the replayed {@code raised} and {@code cleared} events of one alarm alternate, by going through them and the
  * ends of the periods in the order of time. A replay that begins amid an older one starts without an alarm. If it finds
- * none, the delay or the {@code clear} condition of the rule can be the cause, so the older events count then. Not
- * thread-safe.
+ * none, and the delay or the {@code clear} condition of the rule can be the cause, the older events count. Each run of
+ * a replay's rows is a period of its own here. Not thread-safe.
  */
 final class ReplayedAlarms {
 
@@ -39,30 +42,34 @@ final class ReplayedAlarms {
     private record Step(Instant time, Runnable action) {}
 
     private final List<StoredEvent> events;
-    private final Map<Long, List<StoredEvent>> byReplay;
+    private final String rule;
+    private final IdentityHashMap<@Nullable Evaluated, List<StoredEvent>> byPeriod = new IdentityHashMap<>();
 
     /** The periods that have tested the alarm, the oldest replay first. */
     private final List<Evaluated> periods = new ArrayList<>();
 
-    /** The replays that the tracker has begun with the alarm raised, because it has continued from another one. */
-    private final Set<Long> continuing = new HashSet<>();
+    /** The periods that the tracker has begun with the alarm raised, because it has continued from another one. */
+    private final Set<Evaluated> continuing = Sets.newIdentityHashSet();
 
     private final Outcome outcome;
     private @Nullable Instant raisedAt;
 
     private ReplayedAlarms(List<StoredEvent> events, ReplayPeriods all, Outcome outcome) {
         this.events = events;
-        this.byReplay = events.stream().collect(Collectors.groupingBy(StoredEvent::replay));
+        this.rule = events.getFirst().edge().rule();
+        Map<Long, List<StoredEvent>> byReplay = events.stream().collect(Collectors.groupingBy(StoredEvent::replay));
         this.outcome = outcome;
-        List<StoredEvent> withoutId = ownOf(ReplayTable.NO_ID);
+        List<StoredEvent> withoutId = byReplay.getOrDefault(ReplayTable.NO_ID, List.of());
         if (!withoutId.isEmpty()) {
             periods.add(Evaluated.withoutId(
                     withoutId.getFirst().time(), withoutId.getLast().time()));
         }
-        periods.addAll(all.testing(events.getFirst().edge().rule(), byReplay.keySet()));
+        periods.addAll(all.testing(rule, byReplay.keySet()));
+        events.forEach(event -> byPeriod.computeIfAbsent(periodOf(event), _ -> new ArrayList<>())
+                .add(event));
         for (Evaluated period : periods) {
             if (continuesAlarm(period)) {
-                continuing.add(period.replay());
+                continuing.add(period);
             }
         }
     }
@@ -85,7 +92,7 @@ final class ReplayedAlarms {
 
     private void run() {
         List<Step> steps = new ArrayList<>();
-        periods.forEach(period -> steps.add(new Step(period.first(), () -> begin(period))));
+        periods.forEach(period -> steps.add(new Step(firstTest(period), () -> begin(period))));
         events.forEach(event -> steps.add(new Step(event.time(), () -> pass(event))));
         periods.forEach(period -> steps.add(new Step(period.last(), () -> end(period))));
         steps.sort(Comparator.comparing(Step::time));
@@ -93,18 +100,36 @@ final class ReplayedAlarms {
     }
 
     private void begin(Evaluated period) {
-        Instant time = period.first();
-        List<StoredEvent> own = ownOf(period.replay());
+        Instant time = firstTest(period);
+        List<StoredEvent> own = ownOf(period);
         if (!replacing(period.replay(), time).isEmpty() || isPendingOrRaised(own, time)) {
             return;
         }
-        if (continuing.contains(period.replay())) {
+        if (continuing.contains(period)) {
             if (raisedAt == null && (own.isEmpty() || own.getFirst().time().isAfter(time))) {
                 add(RAISED, period, time);
             }
-        } else if (raisedAt != null && !(isAmidOlder(period) && (own.isEmpty() || keepsCleared(period)))) {
+        } else if (raisedAt != null
+                && !(isAmidOlder(period) && ((own.isEmpty() && !hasRefuted(period)) || keepsCleared(period)))) {
             add(CLEARED, period, time);
         }
+    }
+
+    /** The rows before this time, such as those without a position, say nothing about the alarm. */
+    private Instant firstTest(Evaluated period) {
+        TestedAlarm test = period.tested().get(rule);
+        Instant since = test == null ? period.first() : Instant.ofEpochMilli(test.since());
+        return period.contains(since) ? since : period.first();
+    }
+
+    /** Returns by when a period raises an alarm that has begun before it; {@link Instant#MAX} if it may never do so. */
+    private Instant raisesBy(Evaluated period) {
+        TestedAlarm test = period.tested().get(rule);
+        return test == null || test.hasClear() ? Instant.MAX : firstTest(period).plusMillis(test.delay());
+    }
+
+    private boolean hasRefuted(Evaluated period) {
+        return !raisesBy(period).isAfter(period.last());
     }
 
     private boolean keepsCleared(Evaluated period) {
@@ -126,32 +151,59 @@ final class ReplayedAlarms {
 
     /** Returns whether this is a {@code cleared} event whose {@code raised} event has been erased or has expired. */
     private boolean hasLostItsRaised(StoredEvent event) {
-        if (event.is(RAISED) || continuing.contains(event.replay())) {
+        Evaluated period = periodOf(event);
+        if (event.is(RAISED) || continuing.contains(period)) {
             return false;
         }
-        List<StoredEvent> own = ownOf(event.replay());
+        List<StoredEvent> own = ownOf(period);
         int index = Collections.binarySearch(own, event, IN_ORDER);
         return (index == 0 || own.get(index - 1).is(CLEARED))
                 && replacing(event.replay(), event.time()).isEmpty();
     }
 
-    /** An alarm that a replay has left raised ends with it if an older replay goes on without the alarm. */
+    /** If an older replay goes on after a period, the alarm returns to the state that it has there. */
     private void end(Evaluated period) {
         Instant time = period.last();
-        if (raisedAt == null || !replacing(period.replay(), time).isEmpty()) {
+        if (!replacing(period.replay(), time).isEmpty()) {
             return;
         }
         for (Evaluated older : olderThan(period).reversed()) {
             if (older.contains(time) && older.last().isAfter(time)) {
-                List<StoredEvent> own = ownOf(older.replay());
-                boolean isUnknown = isAmidOlder(older)
-                        && (own.isEmpty() || own.getFirst().since().isAfter(time));
-                if (!isUnknown && !isRaisedAt(older, time) && !isPendingOrRaised(own, time)) {
+                if (raisedAt != null && isClearAt(older, time)) {
                     add(CLEARED, period, time);
+                } else if (raisedAt == null && raisesAgain(older, time)) {
+                    // The last row has no alarm, and may have a cleared event.
+                    add(RAISED, period, time.plusMillis(1));
                 }
                 return;
             }
         }
+    }
+
+    private boolean isClearAt(Evaluated period, Instant time) {
+        List<StoredEvent> own = ownOf(period);
+        boolean isUnknown = isAmidOlder(period)
+                && (own.isEmpty() || own.getFirst().since().isAfter(time))
+                && raisesBy(period).isAfter(time);
+        return !isUnknown && !isRaisedAt(period, time) && !isPendingOrRaised(own, time);
+    }
+
+    /** Returns whether a period has enough rows of its alarm left after a time to raise the alarm by themselves. */
+    private boolean raisesAgain(Evaluated period, Instant time) {
+        TestedAlarm test = period.tested().get(rule);
+        if (test == null || test.hasClear() || !isRaisedAt(period, time)) {
+            return false;
+        }
+        StoredEvent cleared = ownOf(period).stream()
+                .filter(event -> event.time().isAfter(time))
+                .findFirst()
+                .orElse(null);
+        Instant held = cleared == null ? period.last() : cleared.held();
+        return held != null
+                && held.isAfter(time.plusMillis(test.delay()))
+                && periods.subList(periods.indexOf(period) + 1, periods.size()).stream()
+                        .noneMatch(later ->
+                                later.first().isAfter(time) && !later.first().isAfter(held));
     }
 
     private void add(String event, Evaluated period, Instant time) {
@@ -170,23 +222,28 @@ final class ReplayedAlarms {
         if (!event.since().isBefore(period.first()) || !isAmidOlder(period)) {
             return false;
         }
-        List<StoredEvent> own = ownOf(period.replay());
+        List<StoredEvent> own = ownOf(period);
         if (event.is(CLEARED)) {
-            return own.isEmpty() || own.getFirst().since().isAfter(event.time());
+            return (own.isEmpty() || own.getFirst().since().isAfter(event.time()))
+                    && !raisesBy(period).isBefore(event.time());
         }
         Duration delay = Duration.between(event.since(), event.time());
-        return period.first().plus(delay).isAfter(period.last()) || isPendingOrRaised(own, period.first());
+        return firstTest(period).plus(delay).isAfter(period.last()) || isPendingOrRaised(own, firstTest(period));
     }
 
     private boolean continuesAlarm(Evaluated period) {
-        List<StoredEvent> own = ownOf(period.replay());
+        List<StoredEvent> own = ownOf(period);
         if (!own.isEmpty()) {
             return own.getFirst().is(CLEARED)
                     && own.getFirst().since().isBefore(period.first())
                     && period.replay() != ReplayTable.NO_ID;
         }
+        List<Evaluated> earlier = olderThan(period);
+        if (!earlier.isEmpty() && earlier.getLast().replay() == period.replay()) {
+            return isRaisedAt(earlier.getLast(), earlier.getLast().last());
+        }
         return !isAmidOlder(period)
-                && olderThan(period).reversed().stream()
+                && earlier.reversed().stream()
                         .filter(older -> older.last().isBefore(period.first()))
                         .max(Comparator.comparing(Evaluated::last))
                         .filter(before -> isRaisedAt(before, before.last()))
@@ -194,11 +251,11 @@ final class ReplayedAlarms {
     }
 
     private boolean isRaisedAt(Evaluated period, Instant time) {
-        return ownOf(period.replay()).reversed().stream()
+        return ownOf(period).reversed().stream()
                 .filter(event -> !event.time().isAfter(time))
                 .findFirst()
                 .map(event -> event.is(RAISED))
-                .orElse(continuing.contains(period.replay()));
+                .orElse(continuing.contains(period));
     }
 
     /** Returns whether a time lies between the start of a condition and its {@code raised} event, both inclusive. */
@@ -226,7 +283,19 @@ final class ReplayedAlarms {
                 .toList();
     }
 
-    private List<StoredEvent> ownOf(long replay) {
-        return byReplay.getOrDefault(replay, List.of());
+    /** Returns the run that has caused an event; null if its period has been erased. */
+    private @Nullable Evaluated periodOf(StoredEvent event) {
+        Evaluated found = null;
+        for (Evaluated each : periods) {
+            if (each.replay() == event.replay()
+                    && (found == null || !each.first().isAfter(event.time()))) {
+                found = each;
+            }
+        }
+        return found;
+    }
+
+    private List<StoredEvent> ownOf(@Nullable Evaluated period) {
+        return byPeriod.getOrDefault(period, List.of());
     }
 }

@@ -12,6 +12,7 @@ import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,8 +96,8 @@ final class ReplayedEvents {
     }
 
     /**
-     * Stores periods, and adds their new times to the changed ones. The period of a place that only has results begins
-     * with its replay, like its {@link ResultSpans}.
+     * Stores periods, and adds their new times to the changed ones. The period of a place that only has results is
+     * extended like its {@link ResultSpans}.
      */
     private static void store(Sql sql, Collection<Period> periods, Map<String, Range<Instant>> changed)
             throws SQLException {
@@ -108,9 +109,8 @@ final class ReplayedEvents {
         for (Period period : periods) {
             ReplayPeriod details = period.details();
             if (details.messages() == 0) {
-                Instant since =
-                        starts.atMost(ReplayTable.keyOf(details.replay()), Instant.ofEpochMilli(details.since()));
-                ofPlaces.add(new Period(period.entity(), details.withSince(since.toEpochMilli()), period.arrived()));
+                ReplayedTimes times = starts.extend(ReplayTable.keyOf(details.replay()), details.times());
+                ofPlaces.add(new Period(period.entity(), details.with(times), period.arrived()));
             }
         }
         if (!ofPlaces.isEmpty()) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.hereabouts.history.Change.Message;
 import io.hereabouts.history.MessageSegment.Kind;
@@ -89,50 +88,45 @@ final class ReplayedMessages {
             return results;
         }
         ReplayStarts starts = new ReplayStarts(sql);
-        Instant from = TimeRange.ALL.to();
-        for (Message result : results) {
-            from = Comparators.min(from, starts.atMost(result.replay(), result.time()));
-        }
         List<MessageSegment> segments = MessageSegment.all(sql).stream()
                 .filter(segment -> segment.replayed() && segment.hasResults())
                 .toList();
-        if (segments.stream().allMatch(MessageSegment::hasReplayIds)
-                && isAlone(sql, results, new TimeRange(from, TimeRange.ALL.to()))) {
-            return results;
-        }
         List<Message> shown = new ArrayList<>();
         List<Message> hidden = new ArrayList<>();
         for (List<Message> added : byPlaceAndAggregate(results)) {
-            ResultSpans spans = ResultSpans.with(sql, added, segments, from, starts);
+            ResultSpans spans = ResultSpans.add(sql, added, starts);
             added.forEach(each -> (spans.isReplaced(each) ? hidden : shown).add(each));
-            List<Stored> replaced = new ArrayList<>();
-            for (MessageSegment segment : segments) {
-                if (segment.kind() != Kind.REPLACED) {
-                    Select rivals = resultsUpTo(segment, added).where("time >= ?", from);
-                    long replay = added.getFirst().replay();
-                    if (segment.hasReplayIds() && added.stream().allMatch(each -> each.replay() == replay)) {
-                        rivals = rivals.where("replay <> ?", replay);
-                    }
-                    replaced.addAll(sql.list(rivals, row -> read(sql, segment, row)));
-                }
+            for (long replay : Set.copyOf(Lists.transform(added, Message::replay))) {
+                List<Stored> replaced = rivalsOf(sql, segments, added.getFirst(), spans, replay);
+                replaced.removeIf(each -> !spans.isReplaced(each.message));
+                delete(sql, replaced);
+                replaced.forEach(each -> hidden.add(each.message));
             }
-            replaced.removeIf(each -> !spans.isReplaced(each.message));
-            delete(sql, replaced);
-            replaced.forEach(each -> hidden.add(each.message));
         }
         hide(sql, hidden);
         return shown;
     }
 
-    /** Selects the results of one place and aggregate up to the last of some of them. */
-    private static Select resultsUpTo(MessageSegment segment, List<Message> results) {
-        Message any = results.getFirst();
+    /** Returns the shown results of other replays within the range of a replay, at the place of some result. */
+    private static List<Stored> rivalsOf(
+            Sql sql, List<MessageSegment> segments, Message result, ResultSpans spans, long replay)
+            throws SQLException {
+        List<Stored> rivals = new ArrayList<>();
+        for (MessageSegment segment : segments) {
+            if (segment.kind() != Kind.REPLACED && (!segment.hasReplayIds() || spans.hasRival(replay))) {
+                Select others = resultsLike(result, segment, spans.rangeOf(replay))
+                        .whereGiven("replay <> ?", segment.hasReplayIds() ? replay : null);
+                rivals.addAll(sql.list(others, row -> read(sql, segment, row)));
+            }
+        }
+        return rivals;
+    }
+
+    /** Selects the results that have the place and the aggregate of a given one. */
+    private static Select resultsLike(Message result, MessageSegment segment, TimeRange range) {
         return new Select(columnsOf(segment), segment.table())
-                .where(
-                        "entity = ? AND time < ? AND topic = ?",
-                        any.entity(),
-                        rangeOf(results).to(),
-                        any.topic());
+                .where("entity = ? AND topic = ?", result.entity(), result.topic())
+                .where("time >= ? AND time < ?", range.from(), range.to());
     }
 
     /** Returns the hidden messages that these messages can have replaced. */
@@ -142,9 +136,11 @@ final class ReplayedMessages {
                 sql, MessageSegment.ofReplacedDuring(sql, rangeOf(messages)), requireNonNull(parts.get(false)));
         List<MessageSegment> segments = MessageSegment.ofReplacedDuring(sql, TimeRange.ALL);
         for (List<Message> results : byPlaceAndAggregate(requireNonNull(parts.get(true)))) {
+            var upToLast = new TimeRange(TimeRange.ALL.from(), rangeOf(results).to());
             for (MessageSegment segment : segments) {
                 if (segment.hasResults()) {
-                    found.addAll(sql.list(resultsUpTo(segment, results), row -> read(sql, segment, row)));
+                    found.addAll(sql.list(
+                            resultsLike(results.getFirst(), segment, upToLast), row -> read(sql, segment, row)));
                 }
             }
         }
@@ -236,6 +232,7 @@ final class ReplayedMessages {
         if (sql.update("UPDATE replays SET is_pending = false WHERE replay = ? AND undone = ?", replay, undone) == 0) {
             return true;
         }
+        ResultSpans.undo(sql, replay, undone);
         for (MessageSegment segment : MessageSegment.all(sql)) {
             if (segment.hasReplayIds() && undoSomeIn(sql, segment, replay, undone)) {
                 sql.update("UPDATE replays SET is_pending = true WHERE replay = ?", replay);
@@ -335,7 +332,8 @@ final class ReplayedMessages {
                         json,
                         raw,
                         /* isRefresh= */ false,
-                        row.getLong(12)));
+                        row.getLong(12),
+                        /* standsFor= */ null));
     }
 
     /** All replaced messages of a slot are read together, so their key need not tell their replays apart. */

@@ -24,15 +24,19 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.mqtt.CorrectionRequest;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class CorrectionContract {
 
+    private static final int DAY = 24 * 60;
     private static final Instant EIGHT = Instant.parse("2024-03-04T08:00:00Z");
 
     final HistoryContract history;
@@ -61,6 +66,8 @@ abstract class CorrectionContract {
     private Runnable onFix = () -> {};
     private List<String> undetected = List.of();
     private boolean hasAlarm;
+    private int delay;
+    private boolean hasClear;
 
     CorrectionContract(HistoryContract history) {
         this.history = history;
@@ -83,10 +90,13 @@ abstract class CorrectionContract {
         onFix = () -> {};
         undetected = List.of();
         hasAlarm = false;
+        delay = 0;
+        hasClear = false;
         messages = history.new Partition();
         events = history.new Partition();
         history.database.write(sql -> {
-            for (String table : List.of("replays", "replay_periods", "replayed_visits", "corrections")) {
+            for (String table :
+                    List.of("replays", "replay_periods", "replayed_visits", "result_spans", "corrections")) {
                 sql.update("DELETE FROM " + table);
             }
         });
@@ -125,17 +135,52 @@ abstract class CorrectionContract {
         messages.add(tick(), VAN, message);
     }
 
-    private void period(String replay, int first, int last, boolean hasFixes, String... untested) {
-        var period = new ReplayPeriod(
+    /** Returns the times between pairs of minutes. */
+    private static ReplayedTimes times(int... bounds) {
+        return new ReplayedTimes(
+                Arrays.stream(bounds).mapToObj(each -> at(each).toEpochMilli()).toList());
+    }
+
+    static ReplayPeriod periodOf(
+            String replay, ReplayedTimes times, long began, int messages, @Nullable Long firstFix) {
+        return new ReplayPeriod(
                 replay,
-                at(first).toEpochMilli(),
-                at(last).toEpochMilli(),
-                tick().toEpochMilli(),
-                2,
-                hasFixes,
-                List.of(untested),
-                undetected);
-        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, period.toJson()));
+                times.first(),
+                times.last(),
+                times.gaps(),
+                began,
+                messages,
+                firstFix,
+                List.of(),
+                Map.of(),
+                List.of());
+    }
+
+    private void period(String entity, ReplayPeriod period) {
+        events.add(now, entity, Publications.unlocated(ReplayPeriod.TOPIC, now, period.toJson()));
+    }
+
+    private void period(String replay, int first, int last, boolean hasFixes, String... untested) {
+        period(replay, times(first, last), first, hasFixes, untested);
+    }
+
+    /** @param testedSince the minute of the first fix, and of the first row that the alarm tests */
+    private void period(String replay, ReplayedTimes times, int testedSince, boolean hasFixes, String... untested) {
+        long since = at(testedSince).toEpochMilli();
+        var test = new TestedAlarm(since, delay * 60_000L, hasClear);
+        period(
+                VAN,
+                new ReplayPeriod(
+                        replay,
+                        times.first(),
+                        times.last(),
+                        times.gaps(),
+                        tick().toEpochMilli(),
+                        2,
+                        hasFixes ? since : null,
+                        List.of(untested),
+                        untested.length == 0 ? Map.of("sites", test) : Map.of(),
+                        undetected));
     }
 
     private void event(String replay, String kind, String site, int since, int minute) {
@@ -143,7 +188,9 @@ abstract class CorrectionContract {
     }
 
     private void event(String prefix, String replay, String kind, String site, int since, int minute) {
-        Publication event = Publications.event(prefix, kind, site, at(since), at(minute), ", \"replayed\": true");
+        String held = kind.equals("cleared") ? ", \"held\": \"" + at(minute - 1) + "\"" : "";
+        Publication event =
+                Publications.event(prefix, kind, site, at(since), at(minute), ", \"replayed\": true" + held);
         events.add(tick(), VAN, of(replay, event));
     }
 
@@ -219,8 +266,14 @@ abstract class CorrectionContract {
     }
 
     private void result(String replay, String aggregate, int minute, String payload) {
+        result(replay, aggregate, times(minute, minute), payload);
+    }
+
+    private void result(String replay, String aggregate, ReplayedTimes rows, String payload) {
         String topic = TrackerTopics.AGGREGATES + aggregate + "/" + VAN;
-        messages.add(tick(), VAN, of(replay, Publications.fix(topic, at(minute), 1, payload)));
+        Publication result = Publications.fix(topic, Instant.ofEpochMilli(rows.last()), 1, payload);
+        result.put("correlationData", rows.toCorrelationData());
+        messages.add(tick(), VAN, of(replay, result));
     }
 
     private List<String> results() throws Exception {
@@ -558,12 +611,16 @@ abstract class CorrectionContract {
             7  | 11 |                             | raised 10, cleared 50
             7  | 20 | raised 7 12                 | raised 10, cleared 50
             0  | 49 |                             | ''
+            0  | 30 |                             | raised 30, cleared 50
+            20 | 30 |                             | raised 10, cleared 20, raised 30, cleared 50
+            20 | 60 |                             | raised 10, cleared 20
             20 | 40 | raised 30 35                | raised 10, cleared 20, raised 35, cleared 50
             40 | 60 | raised 40 45                | raised 10, cleared 60
             60 | 70 | raised 60 65                | raised 10, cleared 50, raised 65, cleared 70
             """)
     void shouldAlternateTheEventsOfAnAlarmWithADelayAtTheEdgesOfAReplay(
             int first, int last, @Nullable String found, String expected) throws Exception {
+        delay = 5;
         replay("a", 0, 90, "raised 5 10, cleared 10 50");
         List<String> before = events();
         replay("b", first, last, found);
@@ -571,6 +628,44 @@ abstract class CorrectionContract {
 
         undo("b");
         assertThat(events()).isEqualTo(before);
+    }
+
+    /** The first replay has a row each minute, and the correction finds no alarm. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | 0 | 20 | 20 | raised 10, cleared 20, raised 20, cleared 50
+            false | 0 | 49 | 49 | raised 10, cleared 49
+            false | 0 | 10 | 10 | raised 10, cleared 50
+            false | 0 | 10 | 48 | raised 48, cleared 50
+            false | 0 | 10 | 49 | ''
+            false | 0 | 50 | 60 | raised 10, cleared 50
+            false | 5 | 20 | 30 | raised 10, cleared 20, raised 30, cleared 50
+            true  | 0 | 20 | 60 | raised 10, cleared 50
+            true  | 0 | 0  | 30 | ''
+            """)
+    void shouldKeepOnlyThePartsOfAnAlarmThatACorrectionHasLeft(
+            boolean withClear, int minutes, int first, int last, String expected) throws Exception {
+        hasClear = withClear;
+        delay = minutes;
+        replay("a", 0, 90, "raised " + (10 - minutes) + " 10, cleared 10 50");
+        List<String> before = events();
+        for (int minute = first; minute <= last; minute += minute + 3 < last ? 3 : 1) {
+            replay("b", first, minute, null);
+            events.recordWith(ALL_EVENTS);
+        }
+        assertThat(String.join(", ", events())).isEqualTo(expected);
+
+        undo("b");
+        assertThat(events()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldRaiseNoAlarmBetweenTwoFilesThatCorrectIt() throws Exception {
+        replay("a", 0, 90, "raised 10 10, cleared 10 50");
+        replay("b", 0, 30, null);
+        assertThat(events()).containsExactly("raised 30", "cleared 50");
+        replay("c", 31, 90, null);
+        assertThat(events()).isEmpty();
     }
 
     @ParameterizedTest
@@ -741,8 +836,7 @@ abstract class CorrectionContract {
         period("b", 0, 500, true);
         visit("b", "city", 0, 500);
         assertThat(visits()).hasSize(51);
-        var longer =
-                new ReplayPeriod("b", at(0).toEpochMilli(), at(520).toEpochMilli(), 0, 2, true, List.of(), List.of());
+        var longer = longerSecondReplay(520);
         var rowsRead = new AtomicInteger();
 
         history.database.write(sql -> ReplayedEvents.apply(
@@ -766,11 +860,25 @@ abstract class CorrectionContract {
         assertThat(visits()).hasSize(visits + 1);
     }
 
+    private static ReplayPeriod longerSecondReplay(int last) {
+        long first = at(0).toEpochMilli();
+        return new ReplayPeriod(
+                "b",
+                first,
+                at(last).toEpochMilli(),
+                List.of(),
+                0,
+                2,
+                first,
+                List.of(),
+                Map.of("sites", new TestedAlarm(first, 0, false)),
+                List.of());
+    }
+
     /** Applies the next half hour of the second replay. */
     void continueLongTrip(Sql sql, int visits) throws SQLException {
         int start = visits / 2 * 30;
-        var longer = new ReplayPeriod(
-                "b", at(0).toEpochMilli(), at(start + 30).toEpochMilli(), 0, 2, true, List.of(), List.of());
+        var longer = longerSecondReplay(start + 30);
         var exit = new RecordedEvent(
                 "id", "exit", "sites", VAN, "site/1", at(start + 11), at(start + 5), true, false, null, null, null);
         ReplayedEvents.apply(
@@ -787,12 +895,8 @@ abstract class CorrectionContract {
         event("a", "cleared", "site/1", 15, 20);
         assertThat(events()).containsExactly("raised 15", "cleared 20");
 
-        long last = at(60).toEpochMilli();
-        var ofPlace = new ReplayPeriod("b", last, last, tick().toEpochMilli(), 0, false, List.of(), List.of());
-        var ofMember =
-                new ReplayPeriod("b", at(0).toEpochMilli(), last, now.toEpochMilli(), 2, false, List.of(), List.of());
-        events.add(now, "sensor/1", Publications.unlocated(ReplayPeriod.TOPIC, now, ofMember.toJson()));
-        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, ofPlace.toJson()));
+        period("sensor/1", periodOf("b", times(0, 60), tick().toEpochMilli(), 2, null));
+        period(VAN, periodOf("b", times(60, 60), now.toEpochMilli(), 0, null));
         assertThat(events()).isEmpty();
         assertThat(new HistoryCorrections(history.database).replays(EntityScope.ALL, "b", 1))
                 .extracting(ListedReplay::entities)
@@ -802,12 +906,71 @@ abstract class CorrectionContract {
         assertThat(events()).containsExactly("raised 15", "cleared 20");
     }
 
-    private void resultWithAlarm(String replay, int minute) {
-        result(replay, "flow", minute, "381");
-        long time = at(minute).toEpochMilli();
-        var ofPlace = new ReplayPeriod(replay, time, time, tick().toEpochMilli(), 0, false, List.of(), List.of());
-        events.add(now, VAN, Publications.unlocated(ReplayPeriod.TOPIC, now, ofPlace.toJson()));
+    private void resultWithAlarm(String replay, int... rows) {
+        int minute = rows[rows.length - 1];
+        result(replay, "flow", times(rows), "381");
+        period(VAN, periodOf(replay, times(rows), tick().toEpochMilli(), 0, null));
         event(replay, "raised", "site/1", minute, minute);
+    }
+
+    /** The stray row is of a member, or else of another entity. The first result comes long after the first row. */
+    @ParameterizedTest
+    @CsvSource({"-20, true", "-20, false", "5, true", "5, false"})
+    void shouldKeepTheResultsBetweenARowWithAWrongDateAndTheOtherRows(int day, boolean isMember) throws Exception {
+        result("february", "flow", times(0, DAY), "1");
+        result("february", "flow", times(0, 27 * DAY), "2");
+        period(VAN, periodOf("february", times(0, 27 * DAY), tick().toEpochMilli(), 0, null));
+        event("february", "raised", "site/1", 9 * DAY, 9 * DAY);
+        event("february", "cleared", "site/1", 9 * DAY, 27 * DAY);
+        resultWithAlarm("march", 28 * DAY, 29 * DAY);
+        result("march", "flow", times(28 * DAY, 31 * DAY, 35 * DAY, 58 * DAY), "3");
+        List<List<String>> before = List.of(results(), events());
+
+        int stray = day * DAY;
+        period("dead/1", periodOf("again", times(stray, stray), tick().toEpochMilli(), 1, null));
+        ReplayedTimes rows = times(28 * DAY, 31 * DAY, 35 * DAY, 58 * DAY).union(isMember ? times(stray, stray) : null);
+        result("again", "flow", rows, "4");
+        period(VAN, periodOf("again", rows, tick().toEpochMilli(), 0, null));
+
+        assertThat(results()).containsExactlyInAnyOrder(DAY + " 1", 27 * DAY + " 2", 58 * DAY + " 4");
+        assertThat(events()).containsExactly("raised " + 9 * DAY, "cleared " + 27 * DAY);
+        undo("again");
+        assertThat(List.of(results(), events())).isEqualTo(before);
+    }
+
+    @Test
+    void shouldKeepTheAlarmsOfAnEntityBetweenItsRowWithAWrongDateAndItsOtherRows() throws Exception {
+        replay("february", 0, 27 * DAY, "raised 10 10, cleared 10 20");
+        period("march", times(-9 * DAY, -9 * DAY, 28 * DAY, 58 * DAY), -9 * DAY, /* hasFixes= */ false);
+        event("march", "raised", "site/1", 29 * DAY, 29 * DAY);
+
+        assertThat(events()).containsExactly("raised 10", "cleared 20", "raised " + 29 * DAY);
+    }
+
+    @Test
+    void shouldKeepAnAlarmThroughAPauseOfItsOwnReplay() throws Exception {
+        replay("other", -90, -60, null);
+        period("a", times(0, 9, 2 * DAY, 3 * DAY, 5 * DAY, 6 * DAY), 0, /* hasFixes= */ false);
+        event("a", "raised", "site/1", 5, 5);
+        event("a", "cleared", "site/1", 5, 6 * DAY);
+
+        assertThat(events()).containsExactly("raised 5", "cleared " + 6 * DAY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldContinueThroughTheNightIntoADayThatBeginsWithUntestedRows(boolean lags) throws Exception {
+        period("tuesday", times(600, 700), 605, /* hasFixes= */ true);
+        visit("tuesday", "site/1", 605, 650);
+        event("tuesday", "raised", "site/1", 605, 605);
+        event("tuesday", "cleared", "site/1", 605, 650);
+        if (!lags) {
+            assertThat(visits()).containsExactly("site/1 605-650");
+        }
+        replay("monday", 0, 30, "enter 10 10, raised 10 10, open 10 30");
+
+        assertThat(visits()).containsExactly("site/1 10-650");
+        assertThat(events()).containsExactly("enter 10", "raised 10", "cleared 650", "exit 650");
     }
 
     @ParameterizedTest
@@ -819,17 +982,15 @@ abstract class CorrectionContract {
         if (!lags) {
             assertThat(results()).isEmpty();
         }
-        resultWithAlarm("a", 60);
+        resultWithAlarm("a", 60, 60);
 
         assertThat(results()).isEmpty();
         assertThat(events()).isEmpty();
         assertThat(listed()).isEmpty();
         assertThat(new HistoryCorrections(history.database).hasRecorded("a")).isFalse();
 
-        long last = at(20).toEpochMilli();
-        var ofMember = new ReplayPeriod("a", last, last, tick().toEpochMilli(), 1, false, List.of(), List.of());
-        events.add(now, "sensor/1", Publications.unlocated(ReplayPeriod.TOPIC, now, ofMember.toJson()));
-        resultWithAlarm("a", 20);
+        period("sensor/1", periodOf("a", times(20, 20), tick().toEpochMilli(), 1, null));
+        resultWithAlarm("a", 20, 20);
 
         assertThat(results()).containsExactly("20 381");
         assertThat(events()).containsExactly("raised 20");

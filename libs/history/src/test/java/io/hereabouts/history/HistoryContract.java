@@ -298,8 +298,8 @@ abstract class HistoryContract {
     void shouldRefuseALevelOfMoreEntitiesThanFitIntoMemory() throws Exception {
         MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), NOON, Kind.LIVE);
         List<Change.Message> messages = IntStream.rangeClosed(0, SnapshotSearch.MAX_ENTITIES)
-                .mapToObj(n ->
-                        new Change.Message(segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null, false, 0))
+                .mapToObj(n -> new Change.Message(
+                        segment, "e" + n, NOON, 0, 0, n, NOON, null, "fleet/7", "1", null, false, 0, null))
                 .toList();
         database.write(sql -> MessageTables.insert(sql, messages));
         MessageSelection all = new MessageSelection(new TimeRange(NOON, minute(1)), null, null, null);
@@ -1528,7 +1528,7 @@ abstract class HistoryContract {
     private static Change.Message messageAt(Instant time, boolean isReplayed) {
         MessageSegment.Key segment =
                 MessageSegment.Key.of(List.of(FLEET), time, isReplayed ? Kind.REPLAYED : Kind.LIVE);
-        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null, false, 0);
+        return new Change.Message(segment, VAN, time, 0, 0, 0, time, null, "fleet/7", "1", null, false, 0, null);
     }
 
     @Test
@@ -2396,7 +2396,20 @@ abstract class HistoryContract {
             Instant arrived = day(rows.size() % 2);
             MessageSegment.Key segment = MessageSegment.Key.of(List.of(FLEET), arrived, Kind.LIVE);
             rows.add(new Change.Message(
-                    segment, VAN, NOON, hash, 0, 7, arrived, null, "fleet/7", String.valueOf(hash), null, false, 0));
+                    segment,
+                    VAN,
+                    NOON,
+                    hash,
+                    0,
+                    7,
+                    arrived,
+                    null,
+                    "fleet/7",
+                    String.valueOf(hash),
+                    null,
+                    false,
+                    0,
+                    null));
         }
         database.write(sql -> MessageTables.insert(sql, rows));
         EntityId van = EntityId.of(VAN);

@@ -2,7 +2,7 @@ package io.hereabouts.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.sql.Connection;
 import java.time.Instant;
 import java.util.List;
@@ -38,13 +38,14 @@ class SqliteCorrectionTest extends CorrectionContract {
         List<Change.Period> periods = IntStream.range(0, entities)
                 .mapToObj(each -> new Change.Period(
                         "sensor/" + each,
-                        new ReplayPeriod("a", 5_000 - each, 5_000, 7_000 + each, 1, false, List.of(), List.of()),
+                        periodOf("a", ReplayedTimes.at(5_000 - each), 7_000 + each, 1, null),
                         Instant.EPOCH))
                 .toList();
         history.database.write(sql -> ReplayPeriods.store(sql, periods));
-        var start = new ReplayStarts.Start(Instant.ofEpochMilli(5_001 - entities), Instant.ofEpochMilli(7_000));
-        return stepsOf(sql ->
-                assertThat(new ReplayStarts(sql).of(ReplayTable.keyOf("a"))).isEqualTo(start));
+        return stepsOf(sql -> assertThat(new ReplayStarts(sql)
+                        .extend(ReplayTable.keyOf("a"), ReplayedTimes.at(5_000))
+                        .first())
+                .isEqualTo(5_001 - entities));
     }
 
     private long stepsOfOneBatch(int visits) throws Exception {

@@ -3,6 +3,8 @@ package io.hereabouts.schemas.mqtt;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event times for which a replay has evaluated an entity so far. The tracker writes it to the Kafka topic
@@ -11,21 +13,35 @@ import java.util.List;
  *
  * @param replay the {@link ReplayId}
  * @param until the last event time, inclusive
+ * @param gaps the {@linkplain ReplayedTimes#gaps gaps} in which the replay has no rows
  * @param began when Kafka stored the replay's first message about the entity, which orders the replays
  * @param messages the number of the replay's messages about the entity, without the results of aggregates
- * @param hasFixes false if the replay has no positions, and so replaces no visit and no event of a collection
+ * @param firstFix the time from which the replay knows the position; null if it has no positions, and so replaces no
+ *     visit and no event of a collection
  * @param untested the alarms that have tested none of the messages, and whose earlier events therefore stay
+ * @param tested the other alarms, by their names
  * @param undetected the kinds of events that collections leave out, such as {@code sites/exit}
  */
 public record ReplayPeriod(
         String replay,
         long since,
         long until,
+        List<Long> gaps,
         long began,
         long messages,
-        boolean hasFixes,
+        @Nullable Long firstFix,
         List<String> untested,
+        Map<String, TestedAlarm> tested,
         List<String> undetected) {
+
+    /**
+     * How a replay has tested an alarm.
+     *
+     * @param since the time of the first row that it has tested
+     * @param delay the rule's {@code for} in milliseconds
+     * @param hasClear whether the rule has a condition {@code clear}, so that an alarm can last while no row raises it
+     */
+    public record TestedAlarm(long since, long delay, boolean hasClear) {}
 
     /** The topic name of the record, which no subscriber receives. */
     public static final String TOPIC = "$hereabouts/replays";
@@ -33,8 +49,25 @@ public record ReplayPeriod(
     /** The reason of an {@code exit} for the history which says that a visit is open at the last fix of a replay. */
     public static final String OPEN_VISIT = "open";
 
-    public ReplayPeriod withSince(long time) {
-        return new ReplayPeriod(replay, time, until, began, messages, hasFixes, untested, undetected);
+    /** The member of a replayed {@code cleared} event with the time of the last row during the alarm. */
+    public static final String HELD = "held";
+
+    public ReplayedTimes times() {
+        return ReplayedTimes.of(since, gaps, until);
+    }
+
+    public ReplayPeriod with(ReplayedTimes times) {
+        return new ReplayPeriod(
+                replay,
+                times.first(),
+                times.last(),
+                times.gaps(),
+                began,
+                messages,
+                firstFix,
+                untested,
+                tested,
+                undetected);
     }
 
     public String toJson() {

@@ -10,14 +10,19 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Sets;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.model.entity.Category;
+import io.hereabouts.model.entity.EntityId;
+import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.ProcessHealth;
 import io.hereabouts.runtime.settings.Settings;
+import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.testkit.city.RealCity;
 import io.hereabouts.testkit.data.PublishedData;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.postgis.TestPostgis;
 import io.hereabouts.testkit.process.Http;
+import io.hereabouts.world.ChangeSet;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -34,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -52,8 +58,16 @@ final class CorrectedReplayIT {
     private static final String ALL_TIMES = " --from 2024-01-01 --to 2100-01-01";
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("dd.MM.yyyy");
     private static final String RULES = """
-            history: {counts: {topic: 'sensors/#'}}
-            alarms: {typo: {topic: 'sensors/#', raise: 'payload.q_kfz_mq_hr > 90000'}}
+            history: {counts: {topic: 'sensors/#'}, results: {topic: '$hereabouts/aggregates/#'}}
+            alarms:
+              typo: {topic: 'sensors/#', raise: 'payload.q_kfz_mq_hr > 90000'}
+              jam: {topic: '$hereabouts/aggregates/flow/#', raise: 'has(payload.cars) && payload.cars > 100'}
+            aggregates:
+              flow:
+                for: {stages: [{categories: [district]}]}
+                members: {stages: [{references: ['{id}'], categories: [detector]}]}
+                every: 0
+                fields: {cars: {max: payload.q_kfz_mq_hr}}
             """;
 
     private final Map<String, String> settings = new HashMap<>(Map.of(
@@ -172,6 +186,7 @@ final class CorrectedReplayIT {
             assertThat(run("history undo --yes " + first).err()).contains("there is no replay");
             assertUndoClearsLeftovers(stack, first);
             assertRenamedCorrectionIsRefused(stack);
+            correctAndUndoAnAggregate(stack, correct.getFirst());
         }
     }
 
@@ -194,6 +209,75 @@ final class CorrectedReplayIT {
         Path file = Files.writeString(directory.resolve(name), rows.replace("MM", month));
         return CommandResult.of(
                 new String[] {"replay", file.toString(), "--entity={/id}", "--kafka=" + stack.kafkaServers()});
+    }
+
+    /** The correction of March has one row from January, and must leave February as it is. */
+    private void correctAndUndoAnAggregate(EmbeddedStack stack, String header) throws Exception {
+        try (var world = stack.wiring().worldTarget()) {
+            world.apply(ChangeSet.upsert(List.of(
+                    site("district/1", "district", "POLYGON ((0 1, 1 1, 1 2, 0 2, 0 1))"),
+                    site("TE900", "detector", "POINT (0.5 1.5)"))));
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !get("retained?filter=%24hereabouts/aggregates/%23")
+                        .path("messages")
+                        .isEmpty());
+        String kafka = "--kafka=" + stack.kafkaServers();
+        List<String> february = List.of("02-10 200", "raised 02-10");
+        List<String> wrong =
+                List.of("02-10 200", "03-01 5", "03-02 381", "raised 02-10", "cleared 03-01", "raised 03-02");
+        replay("february.csv", countsOf(header, "10.02", 200), kafka);
+        awaitDistrict(february);
+        replay("march-1.csv", countsOf(header, "01.03", 5), kafka);
+        awaitDistrict(List.of("02-10 200", "03-01 5", "raised 02-10", "cleared 03-01"));
+        replay("march-2.csv", countsOf(header, "02.03", 381), kafka);
+        awaitDistrict(wrong);
+
+        List<String> march = new ArrayList<>(countsOf(header, "15.01", 1));
+        march.add(countsOf(header, "01.03", 6).getLast());
+        march.add(countsOf(header, "02.03", 81).getLast());
+        String correction = replay("march.csv", march, kafka);
+        // Whether the first two rows have results of their own depends on the speed of the replay.
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(district())
+                        .filteredOn(each ->
+                                !each.equals("01-15 1") && !each.equals("03-01 6") && !each.startsWith("cleared"))
+                        .containsExactly("02-10 200", "03-02 81", "raised 02-10"));
+
+        history("undo --yes " + correction);
+        awaitDistrict(wrong);
+    }
+
+    private static PhysicalEntity site(String id, String category, String wkt) {
+        return new PhysicalEntity(
+                EntityId.of(id), GeometryCodec.readWkt(wkt), new TreeSet<>(Set.of(Category.of(category))));
+    }
+
+    private static List<String> countsOf(String header, String day, int cars) {
+        return List.of(header, "TE900;%s.2024;12;1.0;%d;1;1;1;1;1".formatted(day, cars));
+    }
+
+    private void awaitDistrict(List<String> expected) {
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(district()).isEqualTo(expected));
+    }
+
+    /** Returns the days and values of the district's replayed results, followed by its events and their days. */
+    private List<String> district() {
+        String selection = " district/1 --format csv --from 2024-01-01 --to 2025-01-01";
+        Stream<String> results = history("messages" + selection + " --fields cars")
+                .lines()
+                .skip(1)
+                .map(line -> dayIn(line) + " " + line.substring(line.lastIndexOf(',') + 1));
+        Stream<String> events = history("events" + selection)
+                .lines()
+                .skip(1)
+                .map(line -> (line.contains("raised") ? "raised " : "cleared ") + dayIn(line));
+        return Stream.concat(results, events.toList().reversed().stream()).toList();
+    }
+
+    private static String dayIn(String line) {
+        return line.substring(line.indexOf("2024-") + "2024-".length()).substring(0, "01-15".length());
     }
 
     /** The retained message stands for one that an undo has left, because no edge was running. */

@@ -2,6 +2,7 @@ package io.hereabouts.tracker.aggregate;
 
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,11 +19,15 @@ final class ContributingReplay {
 
     private final Map<String, Long> times = new HashMap<>();
     private final Map<String, Integer> members = new HashMap<>();
+    private final Map<String, ReplayedTimes> rows = new HashMap<>();
     private @Nullable Contribution last;
 
     void add(Contribution member) {
         times.merge(member.getReplay(), member.getTime(), Math::max);
         members.merge(member.getReplay(), 1, Integer::sum);
+        if (!member.getReplayedTimes().isEmpty()) {
+            rows.merge(member.getReplay(), new ReplayedTimes(member.getReplayedTimes()), ReplayedTimes::union);
+        }
         if (last == null || BY_ARRIVAL.compare(member, last) > 0) {
             last = member;
         }
@@ -35,6 +40,11 @@ final class ContributingReplay {
     /** Returns the event time in epoch milliseconds. */
     long time() {
         return times.getOrDefault(replay(), 0L);
+    }
+
+    /** Returns the times of the rows that the replay has sent to the members, up to its {@link #time}. */
+    ReplayedTimes rows() {
+        return ReplayedTimes.at(time()).union(rows.get(replay())).upTo(time());
     }
 
     boolean hasArrivalAfter(ContributingReplay earlier) {

@@ -4,6 +4,7 @@ import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.SentContribution;
 import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -38,6 +39,9 @@ public final class Contributions {
 
         /** Returns the {@link ReplayId} of a replayed value. */
         String replayOf(Measured value);
+
+        /** Returns the {@linkplain ReplayedTimes#bounds bounds} of the rows of a value's replay; empty if unknown. */
+        List<Long> replayedTimesOf(Measured value);
 
         /**
          * Returns the member with only the values of each replay, the most recently active replay first. The list is
@@ -214,6 +218,8 @@ public final class Contributions {
                 isRecent ? aggregate.values().of(inputOf(member, fresh, rule)) : Optional.empty();
         Optional<Measured> lastReplayed =
                 maxAge.isReplayed ? read.times().max(Comparator.comparingLong(Measured::arrival)) : Optional.empty();
+        // Without an arrival, other readings cannot give their replay the result of the place.
+        Optional<Measured> lastRead = lastReplayed.filter(_ -> values.isPresent() || isRead(member, aggregate));
         return new Contribution(
                 rule.digest(),
                 values.isPresent(),
@@ -221,11 +227,8 @@ public final class Contributions {
                 values.isPresent() || maxAge.isReplayed ? read.newestTime().orElse(0) : 0,
                 values.orElse(List.of()),
                 lastReplayed.map(member::replayOf).orElse(ReplayId.NONE),
-                // Without an arrival, other readings cannot give their replay the result of the place.
-                lastReplayed
-                        .filter(_ -> values.isPresent() || isRead(member, aggregate))
-                        .map(Measured::arrival)
-                        .orElse(0L));
+                lastRead.map(Measured::arrival).orElse(0L),
+                lastRead.map(member::replayedTimesOf).orElse(List.of()));
     }
 
     private void replace(String source, @Nullable SentContribution after) {

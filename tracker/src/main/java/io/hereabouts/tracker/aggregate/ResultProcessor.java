@@ -4,6 +4,7 @@ import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -204,8 +205,8 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
         }
         Result result = tally.resultOf(place);
         // An unchanged result is repeated for a new or changed alarm, which would otherwise never test it.
-        String text = result.payload() + result.replayedAt() + " " + result.replay()
-                + aggregates.alarmsOn(topicOf(place, rule));
+        String text =
+                result.payload() + result.rows() + " " + result.replay() + aggregates.alarmsOn(topicOf(place, rule));
         String replayKey = ContributionKeys.ofResult(place, ContributionKeys.source(rule, /* isReplayed= */ true));
         boolean isReplayRetained = isLive && results.get(replayKey) != null;
         if (!text.equals(ValueAndTimestamp.getValueOrNull(results.get(key)))
@@ -279,6 +280,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     }
 
     private void publish(String place, String rule, Result result, long now) {
+        ReplayedTimes rows = result.rows();
         Publication publication = Publication.newBuilder()
                 .setTopic(topicOf(place, rule))
                 .setPublicationId(UUID.randomUUID().toString().replace("-", ""))
@@ -286,11 +288,11 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
                 .setEdge("")
                 .setQos(1)
                 .setRetain(true)
-                .setEventTime(result.replayedAt() == null ? now : result.replayedAt())
+                .setEventTime(rows == null ? now : rows.last())
                 .setPayloadFormatIndicator(1)
                 .setContentType("application/json")
-                .setUserProperties(
-                        result.replayedAt() == null ? List.of() : ReplayedProperty.marks(result.replay(), names))
+                .setCorrelationData(rows == null ? null : rows.toCorrelationData())
+                .setUserProperties(rows == null ? List.of() : ReplayedProperty.marks(result.replay(), names))
                 .setPayload(StandardCharsets.UTF_8.encode(result.payload()))
                 .build();
         context().forward(new Record<>(place, Framing.encode(publication), now));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.hereabouts.rules.event.AggregateRule;
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.world.PlaceMembers;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -24,10 +25,10 @@ final class Tally {
      * The result for one place.
      *
      * @param payload JSON
-     * @param replayedAt the event time if the values are replayed; otherwise null
+     * @param rows the times of the replayed rows, the last of which is that of the result; null for live values
      * @param replay the {@link ReplayId} of replayed values
      */
-    record Result(String payload, @Nullable Long replayedAt, String replay) {}
+    record Result(String payload, @Nullable ReplayedTimes rows, String replay) {}
 
     private final Aggregate aggregate;
     private final @Nullable ContributingReplay progress;
@@ -104,7 +105,7 @@ final class Tally {
         payload.put("reporting", reporting);
         return progress == null
                 ? new Result(payload.toString(), null, ReplayId.NONE)
-                : new Result(payload.toString(), progress.time(), progress.replay());
+                : new Result(payload.toString(), progress.rows(), progress.replay());
     }
 
     /** Returns NaN if no member has a value, and an infinite number after an overflow. */

@@ -3,6 +3,7 @@ package io.hereabouts.tracker.alarm;
 import static io.hereabouts.tracker.message.TrackerEvent.ofEach;
 
 import com.google.common.primitives.Longs;
+import io.hereabouts.model.text.Timestamps;
 import io.hereabouts.rules.event.AlarmRule;
 import io.hereabouts.schemas.avro.AlarmTopic;
 import io.hereabouts.schemas.avro.AlarmTrack;
@@ -10,15 +11,20 @@ import io.hereabouts.schemas.avro.ReplayedAlarms;
 import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.StateFix;
 import io.hereabouts.schemas.expression.AlarmCondition;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.tracker.alarm.Whereabouts.Place;
+import io.hereabouts.tracker.message.EventKind;
 import io.hereabouts.tracker.message.MessageContent;
 import io.hereabouts.tracker.message.ReplayedSpans;
 import io.hereabouts.tracker.message.Report;
 import io.hereabouts.tracker.message.TrackerEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +57,27 @@ public final class ReplayedAlarmSpans {
      */
     public List<TrackerEvent> apply(MessageContent message, Values values) {
         return ofEach(alarms.all(), alarm -> apply(alarm, message, values));
+    }
+
+    /**
+     * Returns how the replay has tested the alarms, by their names.
+     *
+     * @param since the start of the replay's period
+     */
+    public Map<String, TestedAlarm> tested(long since) {
+        Map<String, TestedAlarm> tested = new TreeMap<>();
+        for (Alarm alarm : alarms.all()) {
+            AlarmRule rule = alarm.rule();
+            for (ReplayedAlarms span : alarms.trackOf(alarm).getReplayed()) {
+                if (span.getReplay().equals(replay)) {
+                    tested.put(
+                            rule.name(),
+                            new TestedAlarm(Math.max(since, span.getSince()), rule.forMillis(), rule.clear() != null));
+                    break;
+                }
+            }
+        }
+        return tested;
     }
 
     /** Tests the alarms on the state at the end of the newest replay, because their rules may have changed since. */
@@ -141,7 +168,13 @@ public final class ReplayedAlarmSpans {
             List<AlarmTopic> recent = isTested ? topics.after() : before.getTopics();
             addSpan(track, index, new ReplayedAlarms(time, time, open.toRecords(), recent, replay));
         }
-        return open.takeEvents();
+        List<TrackerEvent> events = open.takeEvents();
+        for (TrackerEvent event : events) {
+            if (event.kind() == EventKind.CLEARED) {
+                event.payload().put(ReplayPeriod.HELD, Timestamps.format(before.getTime()));
+            }
+        }
+        return events;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.hereabouts.schemas.avro.ReplayedTrip;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,18 +88,43 @@ final class EntityReplays {
             var measured = new Measured(Math.min(time, report.appendedAt()), report.appendedAt());
             own = own.after(report.topic(), report.publication().getPayload(), measured);
         }
+        long first = time - fixTime > MAX_FIX_AGE ? time : Math.min(time, fixTime);
+        long last = Math.max(time, fixTime);
+        ReplayedTimes rows = null;
+        if (report.isResult()) {
+            rows = timesOf(before).union(ReplayedTimes.ofResult(report.publication(), time));
+        } else if (!continuesLastRun(before, first, last)) {
+            rows = timesOf(before).union(ReplayedTimes.of(first, List.of(), last));
+        }
+        Long firstFix = before.getFirstFix();
+        if (report.fix() != null && (firstFix == null || first < firstFix)) {
+            firstFix = first;
+        }
         replays.add(new AppliedReplay(
                 id,
-                Math.min(before.getSince(), time - fixTime > MAX_FIX_AGE ? time : Math.min(time, fixTime)),
-                Math.max(before.getUntil(), Math.max(time, fixTime)),
+                rows == null ? before.getSince() : rows.first(),
+                Math.max(before.getUntil(), last),
+                rows == null ? before.getGaps() : rows.gaps(),
                 before.getFirstArrival(),
                 report.appendedAt(),
                 before.getMessages() + (report.isResult() ? 0 : 1),
-                before.getHasFixes() || report.fix() != null,
+                firstFix,
                 /* reported= */ false,
                 own.payloads(),
                 before.getOwnAlarms(),
                 before.getOwnTrip()));
+    }
+
+    private static boolean continuesLastRun(AppliedReplay replay, long first, long last) {
+        return first
+                        >= (replay.getGaps().isEmpty()
+                                ? replay.getSince()
+                                : replay.getGaps().getLast())
+                && last - replay.getUntil() <= ReplayedTimes.MAX_PAUSE.toMillis();
+    }
+
+    private static ReplayedTimes timesOf(AppliedReplay replay) {
+        return ReplayedTimes.of(replay.getSince(), replay.getGaps(), replay.getUntil());
     }
 
     private @Nullable AppliedReplay remove(String id) {
@@ -174,10 +201,11 @@ final class EntityReplays {
                 id,
                 time,
                 time,
+                /* gaps= */ List.of(),
                 arrival,
                 arrival,
                 /* messages= */ 0L,
-                /* hasFixes= */ false,
+                /* firstFix= */ null,
                 /* reported= */ false,
                 List.of(),
                 Map.of(),
@@ -218,11 +246,21 @@ final class EntityReplays {
 
     /** Returns the id of the replay that has set a replayed value. */
     String idOf(Measured value) {
+        return replayOf(value).map(AppliedReplay::getId).orElse(ReplayId.NONE);
+    }
+
+    /** Returns the {@linkplain ReplayedTimes#bounds bounds} of that replay's rows; empty if it has no id. */
+    List<Long> boundsOf(Measured value) {
+        return replayOf(value)
+                .filter(replay -> !replay.getId().equals(ReplayId.NONE))
+                .map(replay -> timesOf(replay).bounds())
+                .orElse(List.of());
+    }
+
+    private Optional<AppliedReplay> replayOf(Measured value) {
         return replays.reversed().stream()
                 .filter(replay -> hasSet(replay, value))
-                .map(AppliedReplay::getId)
-                .findFirst()
-                .orElse(ReplayId.NONE);
+                .findFirst();
     }
 
     private boolean isHidden(AppliedReplay replay) {
@@ -252,6 +290,20 @@ final class EntityReplays {
         }
     }
 
+    /** Lets the positions of the active replay begin with such an event at a geofence. */
+    void includeInTrip(long time) {
+        AppliedReplay active = replays.isEmpty() ? null : replays.getLast();
+        if (active != null
+                && active.getFirstFix() != null
+                && time < active.getFirstFix()
+                && time >= active.getSince()) {
+            replays = new ArrayList<>(replays);
+            replays.set(
+                    replays.size() - 1,
+                    AppliedReplay.newBuilder(active).setFirstFix(time).build());
+        }
+    }
+
     /** Returns the periods that have changed since the last call. */
     List<ReplayPeriod> report() {
         if (replays.stream().allMatch(AppliedReplay::getReported)) {
@@ -272,10 +324,12 @@ final class EntityReplays {
                 replay.getId(),
                 replay.getSince(),
                 replay.getUntil(),
+                replay.getGaps(),
                 replay.getFirstArrival(),
                 replay.getMessages(),
-                replay.getHasFixes(),
+                replay.getFirstFix(),
                 alarms.namesOfAlarms(track -> !hasTested(replay, track)),
+                new ReplayedAlarmSpans(alarms, replay.getId()).tested(replay.getSince()),
                 alarms.where().rules().undetectedEdges());
     }
 

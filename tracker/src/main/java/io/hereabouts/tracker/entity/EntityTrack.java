@@ -370,6 +370,11 @@ public final class EntityTrack {
             return replays.idOf(value);
         }
 
+        @Override
+        public List<Long> replayedTimesOf(Measured value) {
+            return replays.boundsOf(value);
+        }
+
         /** Only the entities that have published on the collection's topic filter belong to it. */
         @Override
         public List<String> geofences(String collection) {

@@ -116,6 +116,7 @@ final class ReplayedTimeline implements WaitingFix.Timeline {
         Trip.Move move = alarms.where().replayed().apply(fix, message.report().topic(), replay);
         alarms.where().rules().addPayloadFields(move.events(), message);
         emitFor(message.report(), move.events());
+        move.events().forEach(event -> replays.includeInTrip(event.time()));
         return move.isLatest();
     }
 

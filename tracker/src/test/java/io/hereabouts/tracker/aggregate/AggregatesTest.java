@@ -11,7 +11,9 @@ import io.hereabouts.rules.RuleSet;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.mqtt.ReplayId;
+import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.tracker.TrackerDriver;
@@ -432,6 +434,31 @@ class AggregatesTest {
         tracker.undo("a");
         pass(20);
         assertThat(retained).containsEntry("district/west", "{members:2,reporting:0}");
+    }
+
+    @Test
+    void shouldNameTheTimesOfTheRowsThatAResultStandsFor() throws Exception {
+        int day = 86_400;
+        tracker.useRules(PARKING);
+        pass(10);
+        replayFree("a", "kiosk/1", -40 * day, 1);
+        replayFree("a", "garage/1", -30 * day, 1);
+        replayFree("a", "garage/2", 0, 2);
+        replayFree("a", "garage/1", day, 3);
+        replayFree("a", "garage/1", 2 * day, 4);
+
+        long stray = REPLAYED_DAY - 30_000L * day;
+        var rows = new ReplayedTimes(List.of(stray, stray, REPLAYED_DAY, REPLAYED_DAY + 2_000L * day));
+        Publication result = published.getLast();
+        assertThat(ReplayedTimes.ofResult(result, result.getEventTime())).isEqualTo(rows);
+        Publication ofPlace = tracker.eventRecords().stream()
+                .filter(each -> each.getTopic().equals(ReplayPeriod.TOPIC))
+                .toList()
+                .getLast();
+        assertThat(ReplayPeriod.parse(
+                        UTF_8.decode(ofPlace.getPayload()).toString().getBytes(UTF_8)))
+                .extracting(ReplayPeriod::messages, ReplayPeriod::times)
+                .containsExactly(0L, rows);
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
+import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,6 +174,32 @@ class RepeatedReplaysTest {
                         ReplayPeriod::untested,
                         ReplayPeriod::undetected)
                 .containsExactly(EIGHT, EIGHT + 120_000, 3L, List.of("hot"), List.of("sites/exit"));
+    }
+
+    @Test
+    void shouldTellTheHistoryFromWhichRowEachRuleKnowsTheState() throws Exception {
+        tracker.useRules(SITES + HEAVY.replace("5'", "5', for: 60"));
+        publish("a", 0, tracker.message("doors/7", "{}"));
+        publish("a", 2, tracker.fix(DEPOT, 52.5).setTopic("gps/7"));
+        for (int minute : List.of(3, 4, 6, 9)) {
+            publish("a", minute, tracker.message("fleet/7", "{\"load\": " + (minute == 9 ? 1 : 9) + "}"));
+        }
+        tracker.pass(Duration.ofSeconds(2));
+
+        ReplayPeriod period = null;
+        List<String> held = new ArrayList<>();
+        for (Publication record : tracker.eventRecords()) {
+            JsonNode json = payload(record);
+            if (record.getTopic().equals(ReplayPeriod.TOPIC)) {
+                period = ReplayPeriod.parse(json.toString().getBytes(UTF_8));
+            }
+            held.addAll(json.findValuesAsText(ReplayPeriod.HELD));
+        }
+        assertThat(period)
+                .extracting(ReplayPeriod::since, ReplayPeriod::firstFix, ReplayPeriod::tested)
+                .containsExactly(
+                        EIGHT, EIGHT + 120_000, Map.of("heavy", new TestedAlarm(EIGHT + 180_000, 60_000, false)));
+        assertThat(held).singleElement().asString().startsWith("2024-05-01T08:06:00");
     }
 
     @Test
