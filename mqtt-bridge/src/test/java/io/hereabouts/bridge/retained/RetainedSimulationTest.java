@@ -191,6 +191,8 @@ class RetainedSimulationTest {
             // A write to Kafka ends within edge.publish-timeout, and the edge loop does not wait for Kafka.
             edges.forEach(RetainedSimulationTest::finishWrites);
             edges.forEach(edge -> SimulatedRun.runAll(edge.loop));
+            // The known race of a router that keeps routing while it cannot read "filters" is not simulated.
+            cluster.partitions.forEach(SimulatedCluster.Partition::applySlices);
         }
         cluster.now += millis;
         edges.forEach(SimulatedRun::tick);

@@ -89,11 +89,15 @@ final class SimulatedCluster implements InstantSource {
 
         void step() {
             switch (random.nextInt(8)) {
-                case 0 -> applied = slices.size() - 1;
+                case 0 -> applySlices();
                 case 1 -> commit();
                 case 2, 3, 4 -> route();
                 default -> Optional.ofNullable(queueFor(pick(EDGES)).poll()).ifPresent(Runnable::run);
             }
+        }
+
+        void applySlices() {
+            applied = slices.size() - 1;
         }
 
         private Queue<Runnable> queueFor(EdgeId edge) {
@@ -150,7 +154,7 @@ final class SimulatedCluster implements InstantSource {
         void failOver() {
             unwritten.values().forEach(Queue::clear);
             routed = committed;
-            applied = slices.size() - 1;
+            applySlices();
             owner = OwnerEpochs.of(++failovers, applied);
         }
     }
@@ -198,7 +202,7 @@ final class SimulatedCluster implements InstantSource {
     void activate(Interest interest, long requestId) {
         interests.add(interest);
         for (Partition each : partitions) {
-            each.applied = each.slices.size() - 1;
+            each.applySlices();
             each.flush();
         }
         deliver(interest.edge(), "resolved", new Applied(1, -1, 0L, requestId));
@@ -233,7 +237,7 @@ final class SimulatedCluster implements InstantSource {
     /** Routes and commits everything. */
     void drain() {
         for (Partition each : partitions) {
-            each.applied = each.slices.size() - 1;
+            each.applySlices();
             while (each.routed < each.publications.size()) {
                 each.route();
             }
