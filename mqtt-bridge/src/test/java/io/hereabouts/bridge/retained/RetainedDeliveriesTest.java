@@ -139,6 +139,21 @@ class RetainedDeliveriesTest {
     }
 
     @Test
+    void shouldSendAnEmptyMessageOnlyForAClearingThatHasNotArrivedLive() {
+        Subscription s = subscribe(subscription("s", HERE, 1, 0));
+        live(11, HERE);
+        Subscription later = subscribe(subscription("later", HERE, 1, 0));
+
+        handOut(retained.clearedBy(RetainedRecord.version(11)), Set.of(s, later), Map.of());
+
+        assertThat(clients()).containsExactly("later");
+        Publication empty = link.publishes().getFirst().message().publication();
+        assertThat(empty.getTopic()).isEqualTo("a");
+        assertThat(empty.getPayload().remaining()).isZero();
+        assertThat(empty.getPublicationId()).isNotEqualTo(retained.publication().getPublicationId());
+    }
+
+    @Test
     void shouldDeliverWithRetainAtTheLowerQos() {
         Subscription s = subscribe(subscription("s", HERE, 2, 0));
         Subscription t = subscribe(subscription("t", HERE, 0, 0));

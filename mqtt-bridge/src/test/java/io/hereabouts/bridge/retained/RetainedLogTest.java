@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.record.Framing;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,8 @@ class RetainedLogTest {
     private final List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final RetainedLog log = new RetainedLog(table, reason -> {});
-    private final RetainedFeed feed = new RetainedFeed(table, new NoMembers(), 0, InstantSource.system());
+    private final RetainedFeed feed =
+            new RetainedFeed(table, new NoMembers(), 0, InstantSource.fixed(Instant.ofEpochMilli(NOW)));
     private final ExpiredBacklog backlog = new ExpiredBacklog(NOW, /* maxScanBytes= */ 2_000);
 
     private static final class NoMembers implements Membership {
@@ -95,6 +97,25 @@ class RetainedLogTest {
                 .singleElement()
                 .extracting(ConsumerRecord::value)
                 .isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cleared", "replaced", "expired"})
+    void shouldAnnounceOnlyTheTombstoneOfAClearing(String cause) {
+        var message = message(KEY, at(5).headers(), LIVE);
+        log.apply(message, feed);
+        feed.entered(NeighborhoodId.EVERYWHERE, Set.of(KEY.entity()), 0);
+        assertThat(feed.due(any -> true)).hasSize(1);
+
+        var tombstone = cause.equals("expired") ? tombstoneOf(KEY, message) : append(KEY, at(6).headers(), null);
+        if (cause.equals("replaced")) {
+            tombstone.headers().add(RetainedWriter.REPLACED, new byte[0]);
+        }
+        log.apply(tombstone, feed);
+
+        assertThat(feed.due(any -> true))
+                .hasSize(cause.equals("cleared") ? 1 : 0)
+                .allMatch(each -> each.retained().isCleared());
     }
 
     /** The newer message without an entity is from another publisher, so its offset is lower. */
