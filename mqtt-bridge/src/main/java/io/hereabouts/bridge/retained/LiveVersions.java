@@ -7,6 +7,7 @@ import io.hereabouts.bridge.runtime.ClientTable;
 import io.hereabouts.bridge.runtime.LruCache;
 import io.hereabouts.model.geofence.Location;
 import io.hereabouts.model.geofence.Region;
+import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.NewPlace;
@@ -152,14 +153,7 @@ public final class LiveVersions implements DeliveryInterceptor {
         RetainedKey key = keyOf(message);
         RetainedMessage indexed = places.get(key);
         SourcePosition position = positionOf.apply(routed);
-        if (message.hops() == 0) {
-            boolean clears = message.publication().getRetain()
-                    && !message.publication().getPayload().hasRemaining();
-            delivered.put(
-                    key,
-                    new Delivered(
-                            position, clears, routed.delivery().getHandles(), copies.count(), monotonic.millis()));
-        }
+        record(routed);
         boolean hasGeofence = message.geofence() != null || (indexed != null && indexed.hasGeofence());
         return subscription -> {
             boolean isNew = copies.atLeast(subscription, key, position).isEmpty();
@@ -170,11 +164,31 @@ public final class LiveVersions implements DeliveryInterceptor {
         };
     }
 
+    private void record(Routed routed) {
+        Publication publication = routed.message().publication();
+        if (routed.message().hops() == 0) {
+            boolean clears =
+                    publication.getRetain() && !publication.getPayload().hasRemaining();
+            List<Long> handles = routed.delivery().getHandles();
+            delivered.put(
+                    keyOf(routed.message()),
+                    new Delivered(positionOf.apply(routed), clears, handles, copies.count(), monotonic.millis()));
+        }
+    }
+
     @Override
     public boolean admitsMissed(Routed routed, Subscription subscription) {
-        return !isVersion(routed.message())
-                || copies.atLeast(subscription, keyOf(routed.message()), positionOf.apply(routed))
-                        .isEmpty();
+        if (!isVersion(routed.message())) {
+            return true;
+        }
+        RetainedKey key = keyOf(routed.message());
+        SourcePosition position = positionOf.apply(routed);
+        RetainedMessage indexed = places.get(key);
+        if (indexed != null && indexed.position().isBefore(position) && !isOvertaken(indexed)) {
+            // The catch-up is ahead of the edge's consumer and of the index, whose version a move must no longer send.
+            record(routed);
+        }
+        return copies.atLeast(subscription, key, position).isEmpty();
     }
 
     /** The empty message for the old place counts as a version, because it must not follow a newer one. */

@@ -123,6 +123,7 @@ class RetainedSimulationTest {
             cluster.trace("settled");
             clients.forEach(Client::assertUpToDate);
             entered.clear();
+            edges.forEach(each -> each.retained.hasSkippedEntryWhileEmpty = false);
             edges.forEach(this::checkpoint);
         }
         assertThatNewSubscribersAgreeWithTheReference();
@@ -571,15 +572,16 @@ class RetainedSimulationTest {
 
         /**
          * Returns whether the client may lack the last version of a key because of a known race. These are the races of
-         * docs/reference/mqtt.md: only the memory of the old edge had the work that remained for the session.
+         * docs/reference/mqtt.md. After a restore, the work that remained for the session is lost.
          */
         private boolean hasMetKnownRace(Version last) {
-            boolean isEntryDuringRestore =
+            boolean isEntry =
                     kind == Kind.NEIGHBORHOOD && entered.contains(last.key().entity());
             boolean isRestoreRightAfterChange = last.number() < publishedAtHastyRestore && !settled.contains(last);
             boolean isRestoreDuringLongSearch = isCrowded && location != null && hasChanged;
-            return isRestored
-                    && (isEntryDuringRestore || isRestoreRightAfterChange || isRestoreDuringLongSearch || hasStalled);
+            return (isEntry && edge.retained.hasSkippedEntryWhileEmpty)
+                    || (isRestored
+                            && (isEntry || isRestoreRightAfterChange || isRestoreDuringLongSearch || hasStalled));
         }
 
         /** Returns whether a version may follow a newer one, as docs/reference/mqtt.md says. */
@@ -677,6 +679,7 @@ class RetainedSimulationTest {
                 }
                 if (hasMetKnownRace(last)) {
                     received.put(key, last);
+                    everReceived.add(last);
                     owedBySubscribe.remove(last);
                 } else if (reference.retains(last, cluster.now)) {
                     assertThat(got).as("%s message: what %s has", tag, id).isEqualTo(last);

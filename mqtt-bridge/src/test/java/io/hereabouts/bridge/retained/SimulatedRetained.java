@@ -27,6 +27,9 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     final RetainedDeliveries deliveries;
     final RetainedMoves moves;
 
+    /** Whether an entity has entered the neighborhood while the edge followed no members, as nothing was retained. */
+    boolean hasSkippedEntryWhileEmpty;
+
     private final RetainedTable table = new RetainedTable(Long.MAX_VALUE);
     private final RetainedLog log = new RetainedLog(table, reason -> {
         throw new AssertionError(reason);
@@ -44,6 +47,7 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     private int recordsRead;
     private boolean readsFilters;
     private boolean followsZone;
+    private boolean wasEmpty;
     private Watermarks committed = new Watermarks();
 
     SimulatedRetained(SimulatedRun run, SimulatedCluster cluster, Interests interests) {
@@ -113,6 +117,7 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     }
 
     private void advance() {
+        wasEmpty = table.isEmpty();
         try {
             lookups.advance(this::isRouted);
         } catch (InterruptedException e) {
@@ -165,6 +170,7 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
         Set<String> before = slice(partition).members();
         int offset = ++slices[partition];
         SimulatedCluster.Slice after = slice(partition);
+        hasSkippedEntryWhileEmpty |= !followsZone && wasEmpty && !before.containsAll(after.members());
         if (followsZone) {
             cluster.trace(run.id + " reads " + after);
             run.loop.add(() -> deliveries.left(SimulatedCluster.ZONE, Sets.difference(before, after.members())));
