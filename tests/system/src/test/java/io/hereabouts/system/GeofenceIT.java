@@ -550,6 +550,8 @@ class GeofenceIT {
 
         retain(local, "again");
         assertThat(next(outside)).isEqualTo("again");
+        // The new version has no location, so it has left the subscription's geofence.
+        assertThat(next(inside)).isEmpty();
         inside.subscribe(topic, QOS_1);
         assertThat(next(inside)).isEqualTo("again");
         await().until(() -> Stream.of("east", "west")
