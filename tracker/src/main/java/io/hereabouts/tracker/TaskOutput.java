@@ -4,6 +4,7 @@ import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.schemas.avro.EntityState;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.TrackedEntity;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.OwnPositionHeader;
 import io.hereabouts.schemas.kafka.TaskHeader;
 import io.hereabouts.schemas.kafka.UserHeader;
@@ -16,6 +17,7 @@ import io.hereabouts.tracker.message.TrackerEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A commit stops the stream thread until Kafka has synced each partition that was written. What only replays have
  * changed is therefore committed later than live data, and does not keep the tracker committing for as long as a replay
- * runs. Confined to the task's stream thread.
+ * runs. That holds only while the task alone writes to its partitions, because readers of committed records cannot pass
+ * an open transaction. Confined to the task's stream thread.
  */
 final class TaskOutput {
 
@@ -40,19 +43,22 @@ final class TaskOutput {
     private static final Duration STATE_COMMIT_DELAY = Duration.ofMillis(250);
 
     private final ProcessorContext<byte[], byte[]> context;
-    private final int partitions;
+    private final Generation generation;
+    private final BooleanSupplier hasAggregates;
     private final Commits commits;
     private final UserPropertyNames names;
     private final TrackerMetrics metrics;
 
     TaskOutput(
             ProcessorContext<byte[], byte[]> context,
-            int partitions,
+            Generation generation,
+            BooleanSupplier hasAggregates,
             Commits commits,
             UserPropertyNames names,
             TrackerMetrics metrics) {
         this.context = context;
-        this.partitions = partitions;
+        this.generation = generation;
+        this.hasAggregates = hasAggregates;
         this.commits = commits;
         this.names = names;
         this.metrics = metrics;
@@ -118,7 +124,7 @@ final class TaskOutput {
     void erasure(String key, Publication request, long appendedAt) {
         Publication copy =
                 Publication.newBuilder(request).setEventTime(appendedAt).build();
-        Headers task = new TaskHeader(context.taskId().partition(), partitions).toHeaders();
+        Headers task = new TaskHeader(context.taskId().partition(), generation.partitions()).toHeaders();
         forward(TrackerTopology.EVENTS, key, Framing.encode(copy), task);
     }
 
@@ -148,18 +154,26 @@ final class TaskOutput {
     }
 
     private void forward(String sink, String key, byte @Nullable [] value, Headers headers) {
-        forward(
-                sink,
-                key,
-                value,
-                headers,
-                sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY);
+        forward(sink, key, value, headers, liveDelayOf(sink));
     }
 
     private void forward(String sink, String key, byte @Nullable [] value, Headers headers, Duration commitDelay) {
-        commits.scheduleWithin(context, commitDelay);
+        commits.scheduleWithin(context, sharesPartitions() ? liveDelayOf(sink) : commitDelay);
         context.forward(
                 new Record<>(key.getBytes(StandardCharsets.UTF_8), value, context.currentSystemTimeMs(), headers),
                 sink);
+    }
+
+    private static Duration liveDelayOf(String sink) {
+        return sink.equals(TrackerTopology.EVENTS) ? EVENT_COMMIT_DELAY : STATE_COMMIT_DELAY;
+    }
+
+    /**
+     * Returns whether the live data of other transactions can be in the partitions that this task writes to. A partition
+     * expansion adds tasks, but no partitions of {@code events} and {@code state}. The results of aggregates go to all
+     * partitions of {@code events}.
+     */
+    private boolean sharesPartitions() {
+        return generation.number() > 1 || hasAggregates.getAsBoolean();
     }
 }

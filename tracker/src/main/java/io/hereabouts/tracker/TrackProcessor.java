@@ -1,6 +1,7 @@
 package io.hereabouts.tracker;
 
 import io.hereabouts.runtime.kafka.DeadLetters;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RerouteHeader;
@@ -37,7 +38,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     private static final long PUNCTUATION_NANOS = Duration.ofMillis(250).toNanos();
 
     private final TrackerConfig config;
-    private final int partitions;
+    private final Generation generation;
     private final Supplier<ResolvedRules> rules;
     private final TimerClock clock;
     private final EntityQuota quota;
@@ -57,14 +58,14 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     @SuppressWarnings("NullAway.Init") // Kafka Streams calls init first.
     TrackProcessor(
             TrackerConfig config,
-            int partitions,
+            Generation generation,
             Supplier<ResolvedRules> rules,
             TimerClock clock,
             EntityQuota quota,
             TrackerMetrics metrics,
             ThreadLocal<Commits> commitsOfThread) {
         this.config = config;
-        this.partitions = partitions;
+        this.generation = generation;
         this.rules = rules;
         this.clock = clock;
         this.quota = quota;
@@ -76,9 +77,11 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
     public void init(ProcessorContext<byte[], byte[]> context) {
         super.init(context);
         int partition = context.taskId().partition();
+        int partitions = generation.partitions();
         commits = commitsOfThread.get();
         timers = new EntityTimers(clock, partition, partitions, context::currentSystemTimeMs);
-        TaskOutput output = new TaskOutput(context, partitions, commits, config.names(), metrics);
+        TaskOutput output = new TaskOutput(
+                context, generation, () -> rules.get().hasAggregates(), commits, config.names(), metrics);
         MemberScan members = new MemberScan(partition, partitions);
         starts = new RuleStarts(() -> clock.processedUntil(partition), context::currentSystemTimeMs);
         Supplier<ResolvedRules> reached = () -> starts.versionOf(rules.get());
@@ -121,7 +124,7 @@ final class TrackProcessor extends ContextualProcessor<byte[], byte[], byte[], b
         if (RerouteHeader.isIn(record.headers())) {
             return Outcome.SKIPPED;
         }
-        int partition = Partitions.partitionOf(record.key(), partitions);
+        int partition = Partitions.partitionOf(record.key(), generation.partitions());
         if (partition != context().taskId().partition()) {
             return deadLetters.write(record, DeadLetters.MISROUTED, "the entity belongs to partition " + partition);
         }

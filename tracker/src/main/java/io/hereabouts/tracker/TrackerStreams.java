@@ -60,7 +60,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
                             topics,
                             Stores.persistentKeyValueStore(TrackerTopology.STORE),
                             () -> new TrackProcessor(
-                                    config, topics.partitions(), rules, clock, quota, metrics, commits)),
+                                    config, topics.generation(), rules, clock, quota, metrics, commits)),
                     TrackerTopology.settings(config, topics),
                     new PacedClientSupplier(commits));
             // Kafka Streams has just made its directory readable by the group.

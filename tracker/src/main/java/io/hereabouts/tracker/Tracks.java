@@ -1,6 +1,5 @@
 package io.hereabouts.tracker;
 
-import com.google.common.collect.Iterables;
 import io.hereabouts.schemas.avro.TrackedEntity;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.TrackerTopics;
@@ -139,7 +138,7 @@ final class Tracks {
                 && isOnlyReplayed(stored)
                 && now - report.appendedAt() > BACKLOG_MILLIS
                 && Math.abs(now - stored.getWrittenAt()) < BACKLOG_WRITE_INTERVAL_MILLIS
-                && rules.get().aggregates().document().aggregates().isEmpty();
+                && !rules.get().hasAggregates();
         return save(report.entity(), stored, track, isPostponed);
     }
 
@@ -163,8 +162,7 @@ final class Tracks {
             track.recordOpenVisits();
             track.updateContributions(timers.processed());
         }
-        List<ReplayPeriod> periods =
-                writes || Iterables.any(track.events(), TrackerEvent::isReplayed) ? track.reportPeriods() : List.of();
+        List<ReplayPeriod> periods = writes || track.mustReportPeriods() ? track.reportPeriods() : List.of();
         TrackedEntity state = track.toRecord(writes ? now : writtenAt, writes || !isListed);
         if (!store.put(entity, state, stored == null)) {
             return false;

@@ -23,6 +23,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.geometry.GeometryCodec;
+import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -137,7 +138,8 @@ public final class TrackerDriver implements TimerClock, AutoCloseable {
                         Stores.inMemoryKeyValueStore(TrackerTopology.STORE),
                         () -> restoring(
                                 stored,
-                                new TrackProcessor(config, 1, resolver::rules, this, quota, counters, commits))),
+                                new TrackProcessor(
+                                        config, Generation.first(1), resolver::rules, this, quota, counters, commits))),
                 settings,
                 Instant.ofEpochMilli(now));
     }

@@ -1,7 +1,9 @@
 package io.hereabouts.schemas.mqtt;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.hereabouts.schemas.json.JsonMappers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +73,11 @@ public record ReplayPeriod(
     }
 
     public String toJson() {
-        return JsonMappers.PLAIN.valueToTree(this).toString();
+        try {
+            return JsonMappers.PLAIN.writeValueAsString(this);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static ReplayPeriod parse(byte[] json) throws IOException {

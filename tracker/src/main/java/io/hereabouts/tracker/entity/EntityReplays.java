@@ -304,6 +304,14 @@ final class EntityReplays {
         }
     }
 
+    /**
+     * Returns whether the replay before the active one has an unreported period. That period must be reported at once,
+     * because further replays can displace the replay, and what it knows of its alarms.
+     */
+    boolean hasUnreportedPredecessor() {
+        return replays.size() > 1 && !replays.get(replays.size() - 2).getReported();
+    }
+
     /** Returns the periods that have changed since the last call. */
     List<ReplayPeriod> report() {
         if (replays.stream().allMatch(AppliedReplay::getReported)) {

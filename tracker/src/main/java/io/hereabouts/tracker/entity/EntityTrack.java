@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.entity;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.hereabouts.model.cost.TooComplexException;
 import io.hereabouts.rules.RuleSet;
@@ -401,6 +402,11 @@ public final class EntityTrack {
     /** Emits the records for the history that say how long the open visits of replays have lasted so far. */
     public void recordOpenVisits() {
         emit(where.replayed().recordOpenVisits());
+    }
+
+    /** Returns whether {@link #reportPeriods} cannot wait: for a replayed event, or because another replay has begun. */
+    public boolean mustReportPeriods() {
+        return replays.hasUnreportedPredecessor() || Iterables.any(events(), TrackerEvent::isReplayed);
     }
 
     /** Returns the periods of replays of which the history has not been told yet, and marks them as told. */

@@ -36,6 +36,10 @@ public record ResolvedRules(
         return new ResolvedRules(geofences, members, aggregates, alarms, times, world, epoch, versions);
     }
 
+    public boolean hasAggregates() {
+        return !aggregates.document().aggregates().isEmpty();
+    }
+
     /** Returns whether an entity is among the {@code entities} of a silence rule. */
     public boolean isMember(String entity) {
         return members.values().stream().anyMatch(ids -> ids.contains(entity));

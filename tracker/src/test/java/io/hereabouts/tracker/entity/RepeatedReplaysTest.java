@@ -376,6 +376,26 @@ class RepeatedReplaysTest {
         assertThat(stored().getUnlistedSince()).isEqualTo(EIGHT + DAY * 60_000L);
     }
 
+    @Test
+    void shouldReportThePeriodOfEachOfManyReplaysThatArriveAtOnce() throws Exception {
+        tracker.useRules(HEAVY);
+        List<String> expected = new ArrayList<>();
+        for (int day = 1; day <= 90; day++) {
+            publish("day" + day, day * DAY, tracker.message("fleet/7", "{\"load\":1}"));
+            publish("day" + day, day * DAY + 1, tracker.message("fleet/7", "{\"load\":2}"));
+            expected.add("day" + day + " has tested [heavy] with 2 rows");
+        }
+        tracker.pass(Duration.ofSeconds(2));
+
+        List<String> periods = new ArrayList<>();
+        for (Publication record : tracker.eventRecords()) {
+            ReplayPeriod period = ReplayPeriod.parse(payload(record).toString().getBytes(UTF_8));
+            periods.add(period.replay() + " has tested " + period.tested().keySet() + " with " + period.messages()
+                    + " rows");
+        }
+        assertThat(periods).containsSubsequence(expected);
+    }
+
     private TrackedEntity stored() throws Exception {
         return Framing.decode(requireNonNull(tracker.stored().get("van/7")), TrackedEntity.class);
     }
