@@ -133,7 +133,8 @@ final class CorrectedReplayIT {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(replays())
                             .containsExactly(second + " " + (correct.size() - 1), first + " " + (wrong.size() - 1)));
-            assertThat(raised()).isEqualTo(1);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(raised()).isEqualTo(1));
         }
 
         TestPostgis.Database database = TestPostgis.shared().newDatabase();
@@ -160,7 +161,8 @@ final class CorrectedReplayIT {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(retained()).containsExactly("signs/1"));
             awaitTable(wrong, live);
-            assertThat(raised()).isGreaterThan(1);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(raised()).isGreaterThan(1));
 
             assertThat(history("erase TE002 --from 2024-03-30T00:00+01:00 --to 2024-03-31T00:00+01:00 --yes"))
                     .contains("the history of 1 entity (TE002)");
@@ -175,8 +177,10 @@ final class CorrectedReplayIT {
 
             history("undo --yes " + first);
             awaitTable(correct.subList(0, 1), live);
-            assertThat(raised()).isEqualTo(1);
-            assertThat(replays()).isEmpty();
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(raised()).isEqualTo(1);
+                assertThat(replays()).isEmpty();
+            });
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(get("state")
                                     .path("features")

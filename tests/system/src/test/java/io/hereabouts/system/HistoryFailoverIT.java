@@ -237,12 +237,15 @@ class HistoryFailoverIT {
                     .containsExactlyInAnyOrderElementsOf(bus.getValue());
         }
 
-        List<Visit> visits = visits("districts");
-        assertThat(visits)
-                .doesNotHaveDuplicates()
-                .hasSizeGreaterThan(input.tracks().size());
-        assertThat(visits("quiet")).containsExactlyInAnyOrderElementsOf(visits);
-        await().untilAsserted(() -> assertThat(visitsByEvents(input)).isEqualTo(Set.copyOf(visits)));
+        // A tracker writes the end of a replay's period and of its open visits after it has committed the last row.
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            List<Visit> visits = visits("districts");
+            assertThat(visits)
+                    .doesNotHaveDuplicates()
+                    .hasSizeGreaterThan(input.tracks().size());
+            assertThat(visits("quiet")).containsExactlyInAnyOrderElementsOf(visits);
+            assertThat(visitsByEvents(input)).isEqualTo(Set.copyOf(visits));
+        });
 
         JsonNode series = api.expect(
                 200,
