@@ -8,6 +8,7 @@ import io.hereabouts.cli.common.MqttSecurityOptions;
 import io.hereabouts.cli.common.PropertyPrefixOption;
 import io.hereabouts.cli.common.RefusedRows;
 import io.hereabouts.cli.common.SettingsOptions;
+import io.hereabouts.cli.common.Terminal;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.ShutdownHook;
 import io.hereabouts.cluster.publish.KafkaPublicationSink;
@@ -29,7 +30,6 @@ import io.hereabouts.connectors.replay.kafka.KnownEntities;
 import io.hereabouts.connectors.replay.mqtt.MqttAddress;
 import io.hereabouts.connectors.replay.mqtt.MqttPublicationSink;
 import io.hereabouts.runtime.kafka.KafkaConnection;
-import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
@@ -37,6 +37,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -45,9 +46,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import me.tongfei.progressbar.ProgressBar;
+import me.tongfei.progressbar.ProgressBarStyle;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -171,15 +174,17 @@ public final class ReplayCommand implements Callable<Integer> {
     }
 
     private void compareWithEarlierReplays(ReplayConfig config, KafkaConnection kafka, TopicCatalogue topics)
-            throws InputException, FailedException, InterruptedException {
-        try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            TopicCatalogue current = admin.currentCatalogue();
-            Optional<String> problem = EarlierReplays.problem(config, ids -> KnownEntities.states(kafka, current, ids));
+            throws InputException, FailedException {
+        try (ProgressBar bar = readingBar("comparing with earlier replays")) {
+            Optional<String> problem =
+                    EarlierReplays.problem(config, ids -> KnownEntities.states(kafka, topics, ids, bar::step));
             if (problem.isPresent()) {
                 throw new InputException(
                         "nothing was published, because the rows might be counted twice. " + problem.get());
             }
-        } catch (KafkaException | ExecutionException | TimeoutException e) {
+        } catch (InterruptException | InterruptedIOException e) {
+            throw new FailedException("interrupted; nothing was published");
+        } catch (KafkaException e) {
             throw new FailedException("nothing was published, because the guess cannot be compared with earlier"
                     + " replays: " + e.getMessage() + ". The comparison reads the changelog of the trackers in Kafka."
                     + " To go on without it, save the mapping above, and give it as --mapping FILE.");
@@ -223,7 +228,21 @@ public final class ReplayCommand implements Callable<Integer> {
         StackSettings settings = options.load();
         KafkaConnection kafka = Settings.kafka(settings);
         TopicCatalogue topics = Settings.topics(settings);
-        return () -> KnownEntities.read(kafka, topics);
+        return () -> {
+            try (ProgressBar bar = readingBar("reading the known ids")) {
+                return KnownEntities.read(kafka, topics, bar::step);
+            }
+        };
+    }
+
+    /** Counts the records that are read from Kafka before a replay, which can be millions even for a small file. */
+    private ProgressBar readingBar(String task) {
+        return Terminal.progressBar(spec.commandLine().getErr(), "records", 1)
+                .setTaskName(task)
+                .setInitialMax(-1)
+                .setStyle(ProgressBarStyle.ASCII)
+                .clearDisplayOnFinish()
+                .build();
     }
 
     private ReplayReport run(ReplayConfig config, PublicationSink sink) throws ReplayFailedException, InputException {

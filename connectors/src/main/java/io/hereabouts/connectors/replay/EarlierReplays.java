@@ -30,10 +30,7 @@ import java.util.stream.Collectors;
  */
 public final class EarlierReplays {
 
-    /** Several entities are compared, because a correction may have added the first. */
-    private static final int COMPARED_ENTITIES = 10;
-
-    /** The number of rows in which these entities are searched. */
+    /** The number of rows from whose entities the compared ones are chosen. */
     private static final int SAMPLED_ROWS = 10_000;
 
     /** The parts of a message that decide, besides its entity and time, which rows it replaces. */
@@ -124,32 +121,40 @@ public final class EarlierReplays {
         private String describe(Sent earlier, long time) {
             return "The guess gives " + entity.value() + " at " + Instant.ofEpochMilli(time) + " " + guessed + ", but "
                     + (earlier.isListed() ? "the replay " + earlier.replay + " has" : "an earlier replay may have")
-                    + " covered that time with " + earlier.shape + ". If these are other readings, save the mapping"
-                    + " above, and give it as --mapping FILE. If this file corrects that replay, give it the name and"
-                    + " the columns of the earlier file, or first "
+                    + " covered that time with " + earlier.shape + ". "
+                    + (earlier.isListed()
+                            ? "If these are other readings"
+                            : doubtAbout(earlier) + " If these are other readings or another period")
+                    + ", save the mapping above, and give it as --mapping FILE. If this file corrects that replay, give"
+                    + " it the name and the columns of the earlier file, or first "
                     + (earlier.isListed()
                             ? "run 'hereabouts history undo " + earlier.replay + "'."
                             : "undo or erase the earlier rows, and give the mapping as --mapping FILE.");
+        }
+
+        private static String doubtAbout(Sent unlisted) {
+            Instant until = Instant.ofEpochMilli(unlisted.until);
+            return unlisted.since == 0
+                    ? "Version 4.2.0 and earlier have not noted when a replay begins, so any time until " + until
+                            + " is uncertain."
+                    : "The trackers do not list each replay from " + Instant.ofEpochMilli(unlisted.since) + " to "
+                            + until + ", so any time in between is uncertain.";
         }
     }
 
     private EarlierReplays() {}
 
     /**
-     * Returns the cause and the remedy if a row of the first entities may repeat a reading of an earlier replay without
+     * Returns the cause and the remedy if a row of the compared entities may repeat a reading of an earlier replay without
      * replacing it. Reads all files if one of these entities has been replayed.
      *
-     * @param trackers gives the states of those of the entities that have one
+     * @param trackers chooses the compared entities from those of the first rows, and gives their states
      * @throws InvalidFileException if a file does not fit the mapping, or cannot be read
      */
     public static Optional<String> problem(
             ReplayConfig config, Function<Set<EntityId>, Map<EntityId, TrackedEntity>> trackers) throws IOException {
         Map<EntityId, ReplayedReading> firstRows = new LinkedHashMap<>();
-        read(config, SAMPLED_ROWS, row -> {
-            if (firstRows.size() < COMPARED_ENTITIES) {
-                firstRows.putIfAbsent(row.entity(), row);
-            }
-        });
+        read(config, SAMPLED_ROWS, row -> firstRows.putIfAbsent(row.entity(), row));
         Map<EntityId, TrackedEntity> states = trackers.apply(firstRows.keySet());
         Map<EntityId, Comparison> comparisons = new LinkedHashMap<>();
         firstRows.forEach((entity, row) -> {

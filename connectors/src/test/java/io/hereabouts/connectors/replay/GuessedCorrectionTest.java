@@ -128,7 +128,10 @@ class GuessedCorrectionTest {
 
         state.setUnlistedSince(day(25));
 
-        assertThat(problem("corrected.csv", "cars")).contains("an earlier replay may have", "daily/TE1");
+        assertThat(problem("corrected.csv", "cars"))
+                .contains(
+                        "an earlier replay may have", "daily/TE1", "from 2024-03-25T00:00:00Z to 2024-03-31T00:00:00Z")
+                .doesNotContain("4.2.0");
         assertThat(problem("daily.csv", "cars")).isEmpty();
     }
 
@@ -142,6 +145,20 @@ class GuessedCorrectionTest {
 
         assertThat(problem("corrected.csv", "cars")).contains("an earlier replay may have");
         assertThat(problem("march.csv", "cars")).isEmpty();
+    }
+
+    @Test
+    void shouldSayWhyAnyMonthBeforeTheLastRowOfAnOlderVersionIsUncertain() throws IOException {
+        merged = values("march", 15, "'cars':381");
+
+        assertThat(problem("january.csv", List.of("id;time;cars", "TE1;2024-01-10T00:00Z;281")))
+                .containsSubsequence(
+                        "Version 4.2.0 and earlier",
+                        "any time until 2024-03-15T00:00:00Z",
+                        "If these are other readings or another period",
+                        "--mapping FILE");
+        assertThat(problem("april.csv", List.of("id;time;cars", "TE1;2024-04-10T00:00Z;281")))
+                .isEmpty();
     }
 
     private static long day(int ofMarch) {

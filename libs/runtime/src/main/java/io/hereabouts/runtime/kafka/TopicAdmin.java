@@ -100,6 +100,11 @@ public final class TopicAdmin implements AutoCloseable {
                         GenerationsTopic.read(kafka, catalogue, PROBE_TIMEOUT).current());
     }
 
+    /** Returns the names like {@link #currentCatalogue}, but in the {@link #trackedGeneration}. */
+    public TopicCatalogue trackedCatalogue() throws InterruptedException, ExecutionException, TimeoutException {
+        return trackedGeneration(admin, currentCatalogue());
+    }
+
     /**
      * Creates the Kafka topics that do not exist, and writes a probe record to each new partition to prove that it
      * accepts writes. Partitions of existing Kafka topics that were never written to get a probe too, because another
