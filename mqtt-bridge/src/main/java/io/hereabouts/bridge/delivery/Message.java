@@ -15,6 +15,7 @@ import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.EventTimeProperty;
 import io.hereabouts.schemas.mqtt.FeedMark;
 import io.hereabouts.schemas.mqtt.MqttStrings;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
@@ -68,7 +69,13 @@ public record Message(
             require(publication.getQos() >= 0 && publication.getQos() <= MAX_QOS, "a QoS other than 0, 1 and 2");
             LonLat at = publication.getLocation();
             Location location = at == null ? null : new Location(at.getLon(), at.getLat());
-            return new Message(key, publication, hops, location, area(publication.getGeofence(), location));
+            // The correlation data of a replayed result is for the history, and has the times of the members' rows.
+            Publication sent = correlation != null && TrackerTopics.isAggregate(publication.getTopic())
+                    ? Publication.newBuilder(publication)
+                            .setCorrelationData(null)
+                            .build()
+                    : publication;
+            return new Message(key, sent, hops, location, area(publication.getGeofence(), location));
         } catch (IllegalArgumentException e) {
             throw new UndecodableException("publication " + publication.getPublicationId() + ": " + e.getMessage());
         }

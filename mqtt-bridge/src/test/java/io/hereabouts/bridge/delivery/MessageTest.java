@@ -54,6 +54,17 @@ class MessageTest {
     }
 
     @Test
+    void shouldKeepTheCorrelationDataOfAResultFromSubscribers() throws Exception {
+        Publication request = valid().setCorrelationData(UTF_8.encode("1 2")).build();
+        Publication.Builder result = Publication.newBuilder(request).setTopic("$hereabouts/aggregates/flow/district");
+
+        assertThat(Message.of("car", request, 0).publication().getCorrelationData())
+                .isEqualTo(UTF_8.encode("1 2"));
+        assertThat(Message.of("district", result.build(), 0).publication())
+                .isEqualTo(result.setCorrelationData(null).build());
+    }
+
+    @Test
     void shouldAcceptTheLongestFieldsAndAKeyWithoutEntity() throws Exception {
         Publication longest = valid().setContentType("€".repeat(21_845))
                 .setCorrelationData(ByteBuffer.allocate(65_535))
