@@ -332,7 +332,7 @@ components:
         held:
           type: string
           format: date-time
-          description: In a replayed `cleared` event, the time of the last message during the alarm.
+          description: In a `cleared` event that a replayed row causes, the time of the last row during the alarm.
         replayed: {$ref: '#/components/schemas/Replayed'}
         late: {$ref: '#/components/schemas/Late'}
         until: {$ref: '#/components/schemas/Until'}

@@ -1,6 +1,6 @@
 package io.hereabouts.history;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -12,7 +12,6 @@ import io.hereabouts.history.Change.Period;
 import io.hereabouts.schemas.json.JsonMappers;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
-import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -36,12 +35,16 @@ final class ReplayPeriods {
 
     private static final int PERIODS_PER_QUERY = 500;
 
-    private static final String COLUMNS =
-            "replay, first_time, last_time, first_fix, untested, undetected, gaps, tested";
+    private static final String COLUMNS = "replay, first_time, last_time, first_fix, untested, undetected,"
+            + " CASE WHEN messages = 0 THEN gaps ELSE '' END, tested";
 
     private static final TypeReference<Map<String, TestedAlarm>> TESTED = new TypeReference<>() {};
 
-    /** The stored form of a {@link ReplayPeriod}. Both of its ends are inclusive. */
+    /**
+     * The stored form of a {@link ReplayPeriod}. Both of its ends are inclusive.
+     *
+     * @param gaps empty unless the entity is a place that has only results of aggregates
+     */
     record Evaluated(
             long replay,
             Instant first,
@@ -57,23 +60,28 @@ final class ReplayPeriods {
             return new Evaluated(ReplayTable.NO_ID, first, last, List.of(), first, Set.of(), Map.of(), Set.of());
         }
 
-        boolean hasFixes() {
-            return firstFix != null;
+        Evaluated during(Instant from, Instant to) {
+            return new Evaluated(replay, from, to, List.of(), firstFix, untested, tested, undetected);
         }
 
-        /** Splits the period at its gaps. */
-        Stream<Evaluated> runs() {
-            return ReplayedTimes.of(first.toEpochMilli(), gaps, last.toEpochMilli())
-                    .runs()
-                    .map(run -> new Evaluated(
-                            replay,
-                            Instant.ofEpochMilli(run.first()),
-                            Instant.ofEpochMilli(run.last()),
-                            List.of(),
-                            firstFix,
-                            untested,
-                            tested,
-                            undetected));
+        /**
+         * Splits the period at the gaps in which other replays have events. Any other gap is only the time between two
+         * sparse rows, through which the tracker has kept the alarm.
+         */
+        List<Evaluated> around(List<StoredEvent> events) {
+            List<Evaluated> parts = new ArrayList<>();
+            Instant start = first;
+            for (List<Instant> gap : Lists.partition(Lists.transform(gaps, Instant::ofEpochMilli), 2)) {
+                if (events.stream()
+                        .anyMatch(event -> event.replay() != replay
+                                && event.time().isAfter(gap.getFirst())
+                                && event.time().isBefore(gap.getLast()))) {
+                    parts.add(during(start, gap.getFirst()));
+                    start = gap.getLast();
+                }
+            }
+            parts.add(during(start, last));
+            return parts;
         }
 
         boolean contains(Instant time) {
@@ -86,7 +94,7 @@ final class ReplayPeriods {
 
     private final Map<Long, Integer> indexes = new HashMap<>();
 
-    /** The periods with positions in the same order, after the times of the visits without an id. */
+    /** The periods with positions in the same order, each from its first fix, after the visits without an id. */
     private final List<Evaluated> withFixes = new ArrayList<>();
 
     private ReplayPeriods(List<Evaluated> all, @Nullable Range<Instant> withoutId) {
@@ -95,7 +103,11 @@ final class ReplayPeriods {
         if (withoutId != null) {
             withFixes.add(Evaluated.withoutId(withoutId.lowerEndpoint(), withoutId.upperEndpoint()));
         }
-        all.stream().filter(Evaluated::hasFixes).forEach(withFixes::add);
+        for (Evaluated period : all) {
+            if (period.firstFix != null) {
+                withFixes.add(period.during(period.firstFix, period.last));
+            }
+        }
     }
 
     static ReplayPeriods of(Sql sql, String entity) throws SQLException {
@@ -110,11 +122,15 @@ final class ReplayPeriods {
                 row.getLong(1),
                 sql.time(row, 2),
                 sql.time(row, 3),
-                Lists.transform(Splitter.on(' ').omitEmptyStrings().splitToList(row.getString(7)), Long::valueOf),
+                gapsOf(row.getString(7)),
                 sql.optionalTime(row, 4),
                 Set.copyOf(row.getString(5).lines().toList()),
                 testedOf(row.getString(8)),
                 Set.copyOf(row.getString(6).lines().toList()));
+    }
+
+    static List<Long> gapsOf(String text) {
+        return Lists.transform(Splitter.on(' ').omitEmptyStrings().splitToList(text), Long::valueOf);
     }
 
     private static Map<String, TestedAlarm> testedOf(String json) {
@@ -125,27 +141,31 @@ final class ReplayPeriods {
         }
     }
 
-    /** Returns the periods of the replays that began after a given one, the oldest first. */
+    /** Returns the times with positions of the replays that began after a given one, the oldest first. */
     List<Evaluated> laterThan(long replay) {
-        return all.subList(indexes.getOrDefault(replay, -1) + 1, all.size());
+        int index = indexes.getOrDefault(replay, -1);
+        return withFixes.stream()
+                .filter(each -> indexes.getOrDefault(each.replay, -1) > index)
+                .toList();
     }
 
-    /** Returns the first time of a replay's period; {@link Instant#MIN} if it has none. */
+    /** Returns the time of a replay's first position; {@link Instant#MIN} if it has no period. */
     Instant startOf(long replay) {
         Integer index = indexes.get(replay);
-        return index == null ? Instant.MIN : all.get(index).first;
+        return index == null ? Instant.MIN : requireNonNullElse(all.get(index).firstFix, all.get(index).first);
     }
 
     /** Returns whether the positions of a later replay replace an event that is not of an alarm. */
     boolean isReplaced(StoredEvent event) {
-        return laterThan(event.replay()).stream().anyMatch(each -> each.hasFixes() && each.contains(event.time()));
+        return laterThan(event.replay()).stream().anyMatch(each -> each.contains(event.time()));
     }
 
-    /** Returns the runs of the periods that have tested an alarm or have events of it, the oldest replay first. */
-    List<Evaluated> testing(String rule, Set<Long> withEvents) {
+    /** Returns the periods that have tested an alarm or have some of its events, the oldest replay first. */
+    List<Evaluated> testing(String rule, List<StoredEvent> events) {
         return all.stream()
-                .filter(each -> !each.untested.contains(rule) || withEvents.contains(each.replay))
-                .flatMap(Evaluated::runs)
+                .filter(each -> !each.untested.contains(rule)
+                        || events.stream().anyMatch(event -> event.replay() == each.replay))
+                .flatMap(each -> each.around(events).stream())
                 .toList();
     }
 
@@ -161,12 +181,12 @@ final class ReplayPeriods {
     @Nullable
     Instant reachOf(long replay) {
         Integer index = indexes.get(replay);
-        if (index == null || !all.get(index).hasFixes()) {
+        if (index == null || all.get(index).firstFix == null) {
             return null;
         }
         Instant last = all.get(index).last;
         boolean isCovered = withFixes.stream().anyMatch(each -> each.contains(last) && each.last.isAfter(last))
-                || laterThan(replay).stream().anyMatch(each -> each.hasFixes() && each.contains(last));
+                || laterThan(replay).stream().anyMatch(each -> each.contains(last));
         return isCovered ? last : nextStartAfter(last);
     }
 
@@ -174,8 +194,8 @@ final class ReplayPeriods {
     @Nullable
     Instant nextStartAfter(Instant time) {
         return withFixes.stream()
-                .filter(each -> each.first.isAfter(time))
-                .map(each -> requireNonNull(each.firstFix))
+                .map(Evaluated::first)
+                .filter(time::isBefore)
                 .min(Comparator.naturalOrder())
                 .orElse(null);
     }
@@ -260,7 +280,7 @@ final class ReplayPeriods {
                 .anyMatch(due -> due > before.last.toEpochMilli() && due <= after.until());
         return hasPassedDelay
                 || !Objects.equals(before.firstFix, firstFixOf(after))
-                || !before.gaps.equals(after.gaps())
+                || !before.gaps.equals(after.messages() == 0 ? after.gaps() : List.of())
                 || !before.tested.equals(after.tested())
                 || !before.untested.equals(Set.copyOf(after.untested()));
     }

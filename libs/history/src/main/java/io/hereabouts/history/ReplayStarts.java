@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import io.hereabouts.schemas.mqtt.ReplayedTimes;
 import io.hereabouts.schemas.mqtt.ReplayedTimes.Run;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Extends the times of a place's results to the entities that their replay has begun with shortly before. A fast replay
+ * Extends the times of a place's results to the entities for which their replay has rows shortly before. A fast replay
  * can take a vehicle through a district between two results, so no result names the times of that vehicle. An instance
  * belongs to one transaction. Not thread-safe.
  */
 final class ReplayStarts {
+
+    /** If this many entities all have a pause at some time, it counts as a pause of the whole replay. */
+    private static final int MAX_PERIODS = 100;
 
     private final Sql sql;
     private final Map<List<Long>, Long> known = new HashMap<>();
@@ -31,7 +35,7 @@ final class ReplayStarts {
         return ReplayedTimes.of(runs.stream());
     }
 
-    /** Goes back from one start of a period to the next, until a pause is too long. */
+    /** Goes back from the start of one run to that of the next, until a pause is too long. */
     private long startOfRun(long replay, long time) throws SQLException {
         long start = time;
         for (long earlier; (earlier = earliestShortlyBefore(replay, start)) < start; ) {
@@ -43,17 +47,32 @@ final class ReplayStarts {
     private long earliestShortlyBefore(long replay, long time) throws SQLException {
         Long earliest = known.get(List.of(replay, time));
         if (earliest == null) {
-            Instant end = Instant.ofEpochMilli(time);
-            Select first = new Select("first_time", "replay_periods")
-                    .where("replay = ? AND first_time >= ?", replay, end.minus(ReplayedTimes.MAX_PAUSE))
-                    .where("first_time < ?", end)
-                    .then("ORDER BY first_time LIMIT 1");
-            earliest = sql.list(first, row -> sql.time(row, 1)).stream()
-                    .findAny()
-                    .orElse(end)
-                    .toEpochMilli();
+            // The index finds the periods that begin shortly before, but not those that are under way.
+            earliest = earliestAmong(replay, time, "first_time", 1);
+            earliest = earliest < time ? earliest : earliestAmong(replay, time, "last_time", MAX_PERIODS);
             known.put(List.of(replay, time), earliest);
         }
         return earliest;
+    }
+
+    /** Looks at the first periods that begin before a time, and in which a column is at most one pause before it. */
+    private long earliestAmong(long replay, long time, String column, int limit) throws SQLException {
+        long from = time - ReplayedTimes.MAX_PAUSE.toMillis();
+        Select periods = new Select("first_time, gaps, last_time", "replay_periods")
+                .where("replay = ? AND first_time < ?", replay, Instant.ofEpochMilli(time))
+                .where(column + " >= ?", Instant.ofEpochMilli(from))
+                .then("ORDER BY first_time LIMIT " + limit);
+        return sql.list(periods, this::read).stream()
+                .flatMap(ReplayedTimes::runs)
+                .filter(run -> run.last() >= from)
+                .mapToLong(Run::first)
+                .reduce(time, Math::min);
+    }
+
+    private ReplayedTimes read(ResultSet row) throws SQLException {
+        return ReplayedTimes.of(
+                sql.time(row, 1).toEpochMilli(),
+                ReplayPeriods.gapsOf(row.getString(2)),
+                sql.time(row, 3).toEpochMilli());
     }
 }

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the replayed {@code raised} and {@code cleared} events of one alarm alternate, by going through them and the
  * ends of the periods in the order of time. A replay that begins amid an older one starts without an alarm. If it finds
- * none, and the delay or the {@code clear} condition of the rule can be the cause, the older events count. Each run of
- * a replay's rows is a period of its own here. Not thread-safe.
+ * none, and the delay or the {@code clear} condition of the rule can be the cause, the older events count. The period
+ * of a place can have {@linkplain Evaluated#around several parts}, each of which is a period here. Not thread-safe.
  */
 final class ReplayedAlarms {
 
@@ -57,14 +56,15 @@ final class ReplayedAlarms {
     private ReplayedAlarms(List<StoredEvent> events, ReplayPeriods all, Outcome outcome) {
         this.events = events;
         this.rule = events.getFirst().edge().rule();
-        Map<Long, List<StoredEvent>> byReplay = events.stream().collect(Collectors.groupingBy(StoredEvent::replay));
         this.outcome = outcome;
-        List<StoredEvent> withoutId = byReplay.getOrDefault(ReplayTable.NO_ID, List.of());
+        List<StoredEvent> withoutId = events.stream()
+                .filter(event -> event.replay() == ReplayTable.NO_ID)
+                .toList();
         if (!withoutId.isEmpty()) {
             periods.add(Evaluated.withoutId(
                     withoutId.getFirst().time(), withoutId.getLast().time()));
         }
-        periods.addAll(all.testing(rule, byReplay.keySet()));
+        periods.addAll(all.testing(rule, events));
         events.forEach(event -> byPeriod.computeIfAbsent(periodOf(event), _ -> new ArrayList<>())
                 .add(event));
         for (Evaluated period : periods) {
@@ -283,7 +283,7 @@ final class ReplayedAlarms {
                 .toList();
     }
 
-    /** Returns the run that has caused an event; null if its period has been erased. */
+    /** Returns the period that has caused an event; null if its period has been erased. */
     private @Nullable Evaluated periodOf(StoredEvent event) {
         Evaluated found = null;
         for (Evaluated each : periods) {

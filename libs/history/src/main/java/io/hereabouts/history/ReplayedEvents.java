@@ -143,8 +143,8 @@ final class ReplayedEvents {
         String hasOther = "EXISTS (" + otherPeriod + ")";
         String otherGoesOn = "EXISTS (" + otherPeriod + " AND p.last_time >= listed_from)";
         String ofOther = "(replay <> listed_replay OR " + otherGoesOn + ")";
-        String start =
-                "(SELECT first_time FROM replay_periods p WHERE p.entity = listed_id AND p.replay = listed_replay)";
+        String start = "(SELECT coalesce(first_fix, first_time) FROM replay_periods p"
+                + " WHERE p.entity = listed_id AND p.replay = listed_replay)";
         String continuesOther = "(entered < " + start + " OR (entered = " + start + " AND " + hasOther + "))";
         String event = "replayed AND time >= listed_from AND time <= listed_to";
         String alarm = "replayed AND " + ReplayedAlarms.IS_OF_ALARM;

@@ -21,10 +21,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the replayed rows of {@code visits} from the {@link FoundVisits}. A replay decides about its own period, and
- * a visit that is open at the end of that period lasts until the next one begins. The periods of later replays are cut
- * out of a visit, and the parts that meet are joined. The result thus depends neither on the order in which adjoining
- * files are replayed, nor on the state from which the tracker has continued. Stateless.
+ * Derives the replayed rows of {@code visits} from the {@link FoundVisits}. A replay decides about its own period,
+ * which here begins with its first fix. A visit that is open at the end of that period lasts until the next one begins.
+ * The periods of later replays are cut out of a visit, and the parts that meet are joined. The result thus depends
+ * neither on the order in which adjoining files are replayed, nor on the state from which the tracker has continued.
+ * Stateless.
  */
 final class ReplayedVisits {
 
@@ -220,9 +221,7 @@ final class ReplayedVisits {
 
     private static List<Part> outside(Evaluated period, Part part) {
         Visit visit = part.visit;
-        if (!period.hasFixes()
-                || visit.entered.isAfter(period.last())
-                || visit.end().isBefore(period.first())) {
+        if (visit.entered.isAfter(period.last()) || visit.end().isBefore(period.first())) {
             return List.of(part);
         }
         End cut = new End(part.first.replay, /* isCut= */ true);

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class CorrectionContract {
 
     private static final int DAY = 24 * 60;
+    private static final int WEEK = 7 * DAY;
     private static final Instant EIGHT = Instant.parse("2024-03-04T08:00:00Z");
 
     final HistoryContract history;
@@ -68,6 +70,7 @@ abstract class CorrectionContract {
     private boolean hasAlarm;
     private int delay;
     private boolean hasClear;
+    private boolean isPlace;
 
     CorrectionContract(HistoryContract history) {
         this.history = history;
@@ -92,6 +95,7 @@ abstract class CorrectionContract {
         hasAlarm = false;
         delay = 0;
         hasClear = false;
+        isPlace = false;
         messages = history.new Partition();
         events = history.new Partition();
         history.database.write(sql -> {
@@ -176,7 +180,7 @@ abstract class CorrectionContract {
                         times.last(),
                         times.gaps(),
                         tick().toEpochMilli(),
-                        2,
+                        isPlace ? 0 : 2,
                         hasFixes ? since : null,
                         List.of(untested),
                         untested.length == 0 ? Map.of("sites", test) : Map.of(),
@@ -587,6 +591,73 @@ abstract class CorrectionContract {
         assertThat(List.of(visits(), events())).as("%s in %s", fixes, parts).isEqualTo(whole);
     }
 
+    /** Replays rows that are some days apart, of which each x raises the alarm after the {@link #delay}. */
+    private void sparseRows(String replay, IntUnaryOperator minuteOfRow, int first, String rows) {
+        int start = minuteOfRow.applyAsInt(first);
+        ReplayedTimes times = times(start, start);
+        int since = -1;
+        boolean isRaised = false;
+        for (int row = 0; row < rows.length(); row++) {
+            int minute = minuteOfRow.applyAsInt(first + row);
+            times = times.union(times(minute, minute));
+            period(replay, times, start, /* hasFixes= */ false);
+            boolean holds = rows.charAt(row) == 'x';
+            since = holds && since < 0 ? minute : since;
+            if (isRaised != (holds && minute - since >= delay)) {
+                isRaised = !isRaised;
+                event(replay, isRaised ? "raised" : "cleared", "site/1", since, minute);
+                since = minute;
+            }
+            since = holds ? since : -1;
+            onFix.run();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void shouldEqualAReplayOfTheRightRowsIfSomeSparseRowsAreCorrected(int seed) throws Exception {
+        Random random = new Random(seed);
+        isPlace = seed % 2 == 0;
+        delay = seed / 2 % 2 * 60;
+        List<IntUnaryOperator> calendars =
+                List.of(row -> row * WEEK, row -> row * 30 * DAY, row -> row / 5 * WEEK + row % 5 * DAY);
+        IntUnaryOperator calendar = calendars.get(seed % 3);
+        // With a delay, a correction that begins amid a condition raises its alarm late.
+        String before = fixes(random, 1 + random.nextInt(8)) + (delay > 0 ? "." : "");
+        String after = fixes(random, 12);
+        String first = fixes(random, 1);
+        String last = fixes(random, 1).repeat(2);
+        String corrected = first + fixes(random, 4) + last;
+        String wrong = before + first + fixes(random, 4) + last + after;
+        sparseRows("right", calendar, 0, before + corrected + after);
+        List<String> right = events();
+        undo("right");
+        sparseRows("a", calendar, 0, wrong);
+        List<String> uncorrected = events();
+        onFix = () -> {
+            if (random.nextInt(3) == 0) {
+                assertThatNoException().isThrownBy(this::events);
+            }
+        };
+
+        sparseRows("b", calendar, before.length(), corrected);
+        assertThat(events()).as("%s after %s in %s", corrected, before, wrong).isEqualTo(right);
+        undo("b");
+        assertThat(events()).isEqualTo(uncorrected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRemoveADelayedAlarmThatACorrectionOfWeeklyRowsRefutes(boolean ofPlace) throws Exception {
+        isPlace = ofPlace;
+        delay = 60;
+        sparseRows("a", row -> row * WEEK, 1, "...xxx..............");
+        assertThat(events()).containsExactly("raised " + 5 * WEEK, "cleared " + 7 * WEEK);
+        sparseRows("b", row -> row * WEEK, 3, "......");
+
+        assertThat(events()).isEmpty();
+    }
+
     /** Replays a period with events such as {@code raised 5 10}, which has held since minute 5. */
     private void replay(String replay, int first, int last, @Nullable String found) {
         period(replay, first, last, true);
@@ -938,13 +1009,31 @@ abstract class CorrectionContract {
         assertThat(List.of(results(), events())).isEqualTo(before);
     }
 
-    @Test
-    void shouldKeepTheAlarmsOfAnEntityBetweenItsRowWithAWrongDateAndItsOtherRows() throws Exception {
-        replay("february", 0, 27 * DAY, "raised 10 10, cleared 10 20");
-        period("march", times(-9 * DAY, -9 * DAY, 28 * DAY, 58 * DAY), -9 * DAY, /* hasFixes= */ false);
-        event("march", "raised", "site/1", 29 * DAY, 29 * DAY);
+    /** No result names the first van, because it has left the district before the only result of the correction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReplaceTheResultsSinceTheStartOfAnEntityThatIsUnderWay(boolean hasStrayRow) throws Exception {
+        resultWithAlarm("february", -9 * DAY, -9 * DAY);
+        event("february", "cleared", "site/1", -9 * DAY, -9 * DAY);
+        resultWithAlarm("a", DAY, 5 * DAY);
+        assertThat(results()).hasSize(2);
 
-        assertThat(events()).containsExactly("raised 10", "cleared 20", "raised " + 29 * DAY);
+        ReplayedTimes driven = times(DAY, 10 * DAY).union(hasStrayRow ? times(-20 * DAY, -20 * DAY) : null);
+        period("van/1", periodOf("b", driven, tick().toEpochMilli(), 9, null));
+        period("van/2", periodOf("b", times(10 * DAY, 10 * DAY), now.toEpochMilli(), 1, null));
+        result("b", "flow", 10 * DAY, "1");
+        period(VAN, periodOf("b", times(10 * DAY, 10 * DAY), now.toEpochMilli(), 0, null));
+
+        assertThat(results()).containsExactly(-9 * DAY + " 381", 10 * DAY + " 1");
+        assertThat(events()).containsExactly("cleared " + -9 * DAY, "raised " + -9 * DAY);
+    }
+
+    @Test
+    void shouldReplaceTheAlarmsOfAnEntityAlsoInAPauseOfItsRows() throws Exception {
+        sparseRows("a", row -> row * WEEK, 0, "..x..");
+        sparseRows("b", row -> row * 2 * WEEK + WEEK, 0, "..");
+
+        assertThat(events()).isEmpty();
     }
 
     @Test
@@ -971,6 +1060,36 @@ abstract class CorrectionContract {
 
         assertThat(visits()).containsExactly("site/1 10-650");
         assertThat(events()).containsExactly("enter 10", "raised 10", "cleared 650", "exit 650");
+    }
+
+    @Test
+    void shouldBeAtOneSiteUntilTheFirstFixOfADayThatHasContinuedFromAWrongOne() throws Exception {
+        replay("monday", 0, 30, "enter 10 10, open 10 30");
+        period("tuesday", times(600, 700), 660, /* hasFixes= */ true);
+        event("tuesday", "exit", "site/1", 10, 690);
+        assertThat(visits()).containsExactly("site/1 10-690");
+
+        period("corrected", 0, 30, true);
+        openVisit("corrected", "site/2", 10, 30);
+        assertThat(visits()).containsExactly("site/2 10-660", "site/1 660-690");
+        assertEventsOfVisits();
+
+        undo("corrected");
+        assertThat(visits()).containsExactly("site/1 10-690");
+        assertEventsOfVisits();
+    }
+
+    @Test
+    void shouldJoinAVisitThatBeginsWithTheFirstFixOfADayInEachBatch() throws Exception {
+        period("tuesday", times(600, 670), 660, /* hasFixes= */ true);
+        openVisit("tuesday", "site/1", 660, 670);
+        replay("monday", 0, 30, "enter 10 10, open 10 30");
+        assertThat(visits()).containsExactly("site/1 10-670");
+
+        period("tuesday", times(600, 700), 660, /* hasFixes= */ true);
+        event("tuesday", "exit", "site/1", 660, 690);
+        assertThat(visits()).containsExactly("site/1 10-690");
+        assertEventsOfVisits();
     }
 
     @ParameterizedTest
