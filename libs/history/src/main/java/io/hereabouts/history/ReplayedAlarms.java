@@ -1,5 +1,6 @@
 package io.hereabouts.history;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import io.hereabouts.history.AddedEvents.Added;
 import io.hereabouts.history.ReplayPeriods.Evaluated;
@@ -15,13 +16,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the replayed {@code raised} and {@code cleared} events of one alarm alternate, by going through them and the
- * ends of the periods in the order of time. A replay that begins amid an older one starts without an alarm. If it finds
- * none, and the delay or the {@code clear} condition of the rule can be the cause, the older events count. The period
- * of a place can have {@linkplain Evaluated#around several parts}, each of which is a period here. Not thread-safe.
+ * ends of the periods in the order of time. A replay that begins amid an older one usually starts without an alarm. If
+ * it finds none, and the delay or the {@code clear} condition of the rule can be the cause, the older events count. The
+ * period of a place can have {@linkplain Evaluated#around several parts}, each of which is a period here. Not
+ * thread-safe.
  */
 final class ReplayedAlarms {
 
@@ -242,12 +245,24 @@ final class ReplayedAlarms {
         if (!earlier.isEmpty() && earlier.getLast().replay() == period.replay()) {
             return isRaisedAt(earlier.getLast(), earlier.getLast().last());
         }
-        return !isAmidOlder(period)
+        Instant before = firstTest(period).minusMillis(1);
+        return isContinued(period)
                 && earlier.reversed().stream()
-                        .filter(older -> older.last().isBefore(period.first()))
-                        .max(Comparator.comparing(Evaluated::last))
-                        .filter(before -> isRaisedAt(before, before.last()))
+                        .filter(older -> !older.first().isAfter(before))
+                        .max(Comparator.comparing(older -> lastKnownRow(older, before)))
+                        .filter(older -> isRaisedAt(older, before))
                         .isPresent();
+    }
+
+    private boolean isContinued(Evaluated period) {
+        TestedAlarm test = period.tested().get(rule);
+        return test != null && test.isContinued();
+    }
+
+    private Instant lastKnownRow(Evaluated period, Instant atMost) {
+        return Stream.concat(ownOf(period).stream().map(StoredEvent::time), Stream.of(period.last()))
+                .filter(time -> !time.isAfter(atMost))
+                .reduce(period.first(), Comparators::max);
     }
 
     private boolean isRaisedAt(Evaluated period, Instant time) {
@@ -266,9 +281,11 @@ final class ReplayedAlarms {
                         && !event.time().isBefore(time));
     }
 
+    /** Returns whether a period begins amid an older one, and without its state. */
     private boolean isAmidOlder(Evaluated period) {
-        return olderThan(period).stream()
-                .anyMatch(older -> older.first().isBefore(period.first()) && older.contains(period.first()));
+        return !isContinued(period)
+                && olderThan(period).stream()
+                        .anyMatch(older -> older.first().isBefore(period.first()) && older.contains(period.first()));
     }
 
     private List<Evaluated> olderThan(Evaluated period) {

@@ -35,9 +35,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
@@ -72,6 +74,9 @@ abstract class CorrectionContract {
     private boolean hasClear;
     private boolean isPlace;
 
+    /** The replays that the tracker has begun with the alarm of an earlier one. */
+    private final Set<String> continued = new HashSet<>();
+
     CorrectionContract(HistoryContract history) {
         this.history = history;
     }
@@ -96,6 +101,7 @@ abstract class CorrectionContract {
         delay = 0;
         hasClear = false;
         isPlace = false;
+        continued.clear();
         messages = history.new Partition();
         events = history.new Partition();
         history.database.write(sql -> {
@@ -171,7 +177,7 @@ abstract class CorrectionContract {
     /** @param testedSince the minute of the first fix, and of the first row that the alarm tests */
     private void period(String replay, ReplayedTimes times, int testedSince, boolean hasFixes, String... untested) {
         long since = at(testedSince).toEpochMilli();
-        var test = new TestedAlarm(since, delay * 60_000L, hasClear);
+        var test = new TestedAlarm(since, delay * 60_000L, hasClear, continued.contains(replay));
         period(
                 VAN,
                 new ReplayPeriod(
@@ -585,6 +591,9 @@ abstract class CorrectionContract {
             boolean isAmid = parts.subList(0, index).stream()
                     .anyMatch(older -> older.first < part.first && older.last >= part.first);
             var before = isAmid ? null : openAt.lowerEntry(part.first);
+            if (before != null) {
+                continued.add("part" + index);
+            }
             String own = fixes.substring(part.first, part.last + 1);
             openAt.put(part.last, trip("part" + index, part.first, own, before == null ? -1 : before.getValue()));
         }
@@ -942,7 +951,7 @@ abstract class CorrectionContract {
                 2,
                 first,
                 List.of(),
-                Map.of("sites", new TestedAlarm(first, 0, false)),
+                Map.of("sites", new TestedAlarm(first, 0, false, false)),
                 List.of());
     }
 
@@ -1034,6 +1043,32 @@ abstract class CorrectionContract {
         sparseRows("b", row -> row * 2 * WEEK + WEEK, 0, "..");
 
         assertThat(events()).isEmpty();
+    }
+
+    /** The tracker continues from Monday, so Tuesday has no event if its rows hold the alarm. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            raised 10 10, cleared 10 2900     |                 | raised 10, cleared 2900
+            raised 10 10, cleared 10 2900     | cleared 10 1450 | raised 10, cleared 1450, raised 1500, cleared 2900
+            raised 2890 2890                  |                 | raised 2890
+            """)
+    void shouldContinueAnAlarmIntoADayBetweenTwoDaysOfAnotherReplay(
+            String around, @Nullable String found, String expected) throws Exception {
+        replay("a", 0, 2 * DAY + 60, around);
+        continued.add("tuesday");
+        replay("tuesday", DAY, DAY + 60, found);
+
+        assertThat(String.join(", ", events())).isEqualTo(expected);
+    }
+
+    @Test
+    void shouldContinueAnAlarmFromTheLastOfTheDaysBetweenTwoDaysOfAnotherReplay() throws Exception {
+        replay("a", 0, 3 * DAY, "raised 10 10");
+        continued.addAll(List.of("tuesday", "wednesday"));
+        replay("tuesday", DAY, DAY + 60, "cleared 10 1450");
+        replay("wednesday", 2 * DAY, 2 * DAY + 60, null);
+
+        assertThat(events()).containsExactly("raised 10", "cleared 1450", "raised " + (2 * DAY + 60));
     }
 
     @Test

@@ -42,8 +42,9 @@ public record ReplayPeriod(
      * @param since the time of the first row that it has tested
      * @param delay the rule's {@code for} in milliseconds
      * @param hasClear whether the rule has a condition {@code clear}, so that an alarm can last while no row raises it
+     * @param isContinued whether it has begun with the state in which another replay has left the alarm
      */
-    public record TestedAlarm(long since, long delay, boolean hasClear) {}
+    public record TestedAlarm(long since, long delay, boolean hasClear, boolean isContinued) {}
 
     /** The topic name of the record, which no subscriber receives. */
     public static final String TOPIC = "$hereabouts/replays";

@@ -68,11 +68,13 @@ public final class ReplayedAlarmSpans {
         Map<String, TestedAlarm> tested = new TreeMap<>();
         for (Alarm alarm : alarms.all()) {
             AlarmRule rule = alarm.rule();
-            for (ReplayedAlarms span : alarms.trackOf(alarm).getReplayed()) {
+            List<ReplayedAlarms> spans = alarms.trackOf(alarm).getReplayed();
+            for (ReplayedAlarms span : spans) {
                 if (span.getReplay().equals(replay)) {
+                    long first = Math.max(since, span.getSince());
+                    boolean isContinued = spans.getFirst().getSince() < first;
                     tested.put(
-                            rule.name(),
-                            new TestedAlarm(Math.max(since, span.getSince()), rule.forMillis(), rule.clear() != null));
+                            rule.name(), new TestedAlarm(first, rule.forMillis(), rule.clear() != null, isContinued));
                     break;
                 }
             }

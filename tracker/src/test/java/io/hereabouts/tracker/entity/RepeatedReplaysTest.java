@@ -13,6 +13,7 @@ import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayPeriod;
 import io.hereabouts.schemas.mqtt.ReplayPeriod.TestedAlarm;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.TrackerTopics;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.tracker.TrackerDriver;
@@ -198,8 +199,33 @@ class RepeatedReplaysTest {
         assertThat(period)
                 .extracting(ReplayPeriod::since, ReplayPeriod::firstFix, ReplayPeriod::tested)
                 .containsExactly(
-                        EIGHT, EIGHT + 120_000, Map.of("heavy", new TestedAlarm(EIGHT + 180_000, 60_000, false)));
+                        EIGHT,
+                        EIGHT + 120_000,
+                        Map.of("heavy", new TestedAlarm(EIGHT + 180_000, 60_000, false, false)));
         assertThat(held).singleElement().asString().startsWith("2024-05-01T08:06:00");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "5, false", "1440, true", "2880, true", "2885, false", "4320, true"})
+    void shouldTellTheHistoryWhetherAReplayContinuesTheAlarmOfAnother(int minute, boolean isContinued)
+            throws Exception {
+        tracker.useRules(HEAVY);
+        for (int each : List.of(0, 10, 2 * DAY, 2 * DAY + 10)) {
+            publish("a", each, tracker.message("fleet/7", "{\"load\": 9}"));
+        }
+        assertThat(events()).containsExactly("a raised 0");
+        publish("b", minute, tracker.message("fleet/7", "{\"load\": 8}"));
+        tracker.pass(Duration.ofSeconds(2));
+
+        List<Publication> records = tracker.eventRecords();
+        assertThat(records.stream().noneMatch(each -> each.getTopic().startsWith(TrackerTopics.EVENTS)))
+                .isEqualTo(isContinued);
+        Publication last = records.stream()
+                .filter(each -> each.getTopic().equals(ReplayPeriod.TOPIC))
+                .toList()
+                .getLast();
+        assertThat(ReplayPeriod.parse(payload(last).toString().getBytes(UTF_8)).tested())
+                .containsEntry("heavy", new TestedAlarm(EIGHT + minute * 60_000L, 0, false, isContinued));
     }
 
     @Test
