@@ -1,13 +1,16 @@
 package io.hereabouts.cli.common;
 
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarConsumer;
 import me.tongfei.progressbar.ProgressState;
+import org.jline.terminal.TerminalBuilder;
 
 /** The interactive terminal of the process, for passwords, confirmations and progress bars. */
 public final class Terminal {
@@ -35,12 +38,28 @@ public final class Terminal {
     public static ProgressBarBuilder progressBar(PrintWriter err, String unit, long steps) {
         ProgressBarBuilder builder = new ProgressBarBuilder().setUnit(" " + unit, steps);
         if (find().isPresent()) {
+            keepSignalHandlers();
             return builder;
         }
         return builder.setUpdateIntervalMillis((int) LINE_INTERVAL.toMillis())
                 .continuousUpdate()
                 .setRenderer((state, width) -> line(state, unit, steps))
                 .setConsumer(new Lines(err));
+    }
+
+    /**
+     * Supplies the JLine terminal that the next progress bar opens and closes. With JLine's defaults, that terminal would
+     * remove the JVM's signal handlers, so Ctrl-C would end the process without its shutdown hooks.
+     */
+    @SuppressWarnings("deprecation") // The library of the progress bar has no other way to configure its terminal.
+    private static void keepSignalHandlers() {
+        try {
+            TerminalBuilder.setTerminalOverride(null);
+            TerminalBuilder.setTerminalOverride(
+                    TerminalBuilder.builder().dumb(true).nativeSignals(false).build());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String line(ProgressState state, String unit, long steps) {
