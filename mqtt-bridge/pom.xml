@@ -53,11 +53,6 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.hereabouts</groupId>
       <artifactId>hereabouts-testkit</artifactId>
       <scope>test</scope>

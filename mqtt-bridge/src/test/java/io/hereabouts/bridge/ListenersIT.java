@@ -49,8 +49,7 @@ class ListenersIT {
                 Map.of(MqttListener.TLS, 0),
                 "/mqtt",
                 Optional.of(new Listeners.Tls(
-                        server,
-                        TestKeys.PASSWORD,
+                        new Listeners.Keystore(server, TestKeys.PASSWORD),
                         Optional.of(clients),
                         ClientCertificate.REQUIRED,
                         CipherSuites.DEFAULTS)),
@@ -96,7 +95,7 @@ class ListenersIT {
         Store renewed = newKeys.make("localhost");
         Store trustsRenewed = newKeys.trusting("trust", renewed);
         var tls = new Listeners.Tls(
-                served, TestKeys.PASSWORD, Optional.empty(), ClientCertificate.NONE, CipherSuites.DEFAULTS);
+                new Listeners.Keystore(served, TestKeys.PASSWORD), Optional.empty(), ClientCertificate.NONE, CipherSuites.DEFAULTS);
         var listeners = new Listeners("localhost", Map.of(MqttListener.TLS, 0), "/mqtt", Optional.of(tls), 0, false);
         try (EdgeStack stack = new EdgeStack()) {
             int port = stack.edge("e", config -> config.listen(listeners).set("security.reload", "50ms"))

@@ -103,7 +103,7 @@ public final class TestKeys {
     }
 
     /** Writes the store's certificate to a PEM file, the format that Mosquitto's clients need, and returns the path. */
-    Path pem(Store store) {
+    public Path pem(Store store) {
         try {
             String text = "-----BEGIN CERTIFICATE-----\n"
                     + Base64.getMimeEncoder(64, new byte[] {'\n'})
@@ -113,6 +113,13 @@ public final class TestKeys {
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the store's private key in PEM. */
+    public static String pemKey(Store store) throws GeneralSecurityException {
+        byte[] key = load(store).getKey("key", PASSWORD.toCharArray()).getEncoded();
+        return "-----BEGIN PRIVATE KEY-----\n" + Base64.getMimeEncoder().encodeToString(key)
+                + "\n-----END PRIVATE KEY-----\n";
     }
 
     public static TrustManagerFactory trust(Store store) {

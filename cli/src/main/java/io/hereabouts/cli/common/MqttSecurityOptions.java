@@ -32,7 +32,7 @@ public final class MqttSecurityOptions {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "private key for --cert: unencrypted PKCS #8 in PEM format")
+            description = "unencrypted private key for --cert in PEM format")
     private @Nullable Path key;
 
     public boolean isEncrypted() {

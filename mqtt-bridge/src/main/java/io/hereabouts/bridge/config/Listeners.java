@@ -39,28 +39,55 @@ public record Listeners(
     /**
      * The TLS settings of the encrypted listeners.
      *
-     * @param keystore the edge's key and certificate, as PKCS #12 or JKS; read again when the file changes
-     * @param keyPassword the password of the private key in the keystore
-     * @param truststore the certificates against which client certificates are verified
+     * @param identity the edge's certificate and key; read again when a file changes
+     * @param authorities the certificates against which client certificates are verified; read again likewise
      * @param client whether clients must present a certificate
      * @param cipherSuites the standard names of all enabled cipher suites, in the order of preference
      */
     public record Tls(
-            Store keystore,
-            String keyPassword,
-            Optional<Store> truststore,
+            Identity identity,
+            Optional<Authorities> authorities,
             StackSettings.ClientCertificate client,
-            List<String> cipherSuites) {
+            List<String> cipherSuites) {}
 
-        /** Returns a description without the passwords, which is safe to log. */
+    /** The files with an edge's certificate and private key. */
+    public sealed interface Identity {}
+
+    /**
+     * A certificate chain and its key in PEM.
+     *
+     * @param key equals {@code cert} if one file has both
+     * @param keyPassword empty if the key is not encrypted
+     */
+    public record PemPair(Path cert, Path key, String keyPassword) implements Identity {
+
+        /** Returns the paths without the password, which is safe to log. */
         @Override
         public String toString() {
-            return "Tls[" + keystore + ", " + truststore + ", " + client + "]";
+            return cert + " " + key;
         }
     }
 
+    /** A PKCS #12 or JKS file with a certificate chain and its key. */
+    public record Keystore(Store store, String keyPassword) implements Identity {
+
+        /** Returns the path without the passwords, which is safe to log. */
+        @Override
+        public String toString() {
+            return store.toString();
+        }
+    }
+
+    /** The file with the certificate authorities of clients. */
+    public sealed interface Authorities {
+        Path file();
+    }
+
+    /** Certificate authorities in PEM. */
+    public record CaFile(Path file) implements Authorities {}
+
     /** A keystore or truststore file, with its password. */
-    public record Store(Path file, String password) {
+    public record Store(Path file, String password) implements Authorities {
 
         /** Returns the path without the password, which is safe to log. */
         @Override
@@ -70,6 +97,8 @@ public record Listeners(
     }
 
     private static final int MAX_PORT = 65_535;
+    private static final String NO_IDENTITY =
+            "mqtt.tls.cert is missing, expected a PEM file with the edge's certificate, or else mqtt.tls.keystore";
 
     public Listeners {
         ports = Map.copyOf(new LinkedHashMap<>(ports));
@@ -156,7 +185,7 @@ public record Listeners(
             problems.add("mqtt.max-connections is '" + maxConnections + "', expected at least 0");
         }
         if (tls.isEmpty() && ports.keySet().stream().anyMatch(Listeners::isEncrypted)) {
-            problems.add("mqtt.tls.keystore is missing, expected the file with key and certificate of the edge");
+            problems.add(NO_IDENTITY);
         }
     }
 
@@ -171,43 +200,72 @@ public record Listeners(
     }
 
     private static Optional<Tls> tls(StackSettings.Tls settings, List<String> problems) {
-        Optional<Store> keystore =
-                store("keystore", settings.keystore(), settings.keystorePasswordFile(), true, problems);
+        Optional<Identity> identity = identity(settings, problems);
         boolean requested = settings.clientCertificate() != StackSettings.ClientCertificate.NONE;
-        Optional<Store> truststore =
-                store("truststore", settings.truststore(), settings.truststorePasswordFile(), requested, problems);
+        Optional<Authorities> authorities = authorities(settings, requested, problems);
         if (settings.userFromCertificate() && !requested) {
             problems.add("mqtt.tls.user-from-certificate is 'true' but mqtt.tls.client-certificate is 'none'");
         }
         List<String> suites = CipherSuites.enable(settings.extraCipherSuites().orElse(List.of()), problems);
-        return keystore.map(store -> new Tls(
-                store,
-                settings.keyPasswordFile()
-                        .flatMap(file -> secret("mqtt.tls.key-password-file", file, problems))
-                        .orElse(store.password()),
-                requested ? truststore : Optional.empty(),
-                settings.clientCertificate(),
-                suites));
+        return identity.map(
+                own -> new Tls(own, requested ? authorities : Optional.empty(), settings.clientCertificate(), suites));
     }
 
-    private static Optional<Store> store(
-            String name, Optional<Path> file, Optional<Path> passwordFile, boolean needed, List<String> problems) {
-        String key = "mqtt.tls." + name;
-        if (file.isEmpty()) {
-            if (needed) {
-                problems.add(key + " is missing, expected a PKCS #12 or JKS file");
+    private static Optional<Identity> identity(StackSettings.Tls settings, List<String> problems) {
+        Optional<String> keyPassword =
+                settings.keyPasswordFile().flatMap(file -> secret("mqtt.tls.key-password-file", file, problems));
+        if (settings.keystore().isPresent()) {
+            if (settings.cert().isPresent() || settings.key().isPresent()) {
+                problems.add("mqtt.tls.keystore excludes mqtt.tls.cert and mqtt.tls.key");
+                return Optional.empty();
             }
+            return store("mqtt.tls.keystore", settings.keystore().get(), settings.keystorePasswordFile(), problems)
+                    .map(store -> new Keystore(store, keyPassword.orElse(store.password())));
+        }
+        if (settings.cert().isEmpty()) {
+            problems.add(NO_IDENTITY);
             return Optional.empty();
         }
-        if (!Files.isReadable(file.get())) {
-            problems.add(key + " is '" + file.get() + "', which cannot be read");
+        Path cert = readable("mqtt.tls.cert", settings.cert().get(), problems);
+        Path key = settings.key()
+                .map(file -> readable("mqtt.tls.key", file, problems))
+                .orElse(cert);
+        return Optional.of(new PemPair(cert, key, keyPassword.orElse("")));
+    }
+
+    private static Optional<Authorities> authorities(
+            StackSettings.Tls settings, boolean needed, List<String> problems) {
+        if (settings.truststore().isPresent()) {
+            if (settings.cafile().isPresent()) {
+                problems.add("mqtt.tls.truststore excludes mqtt.tls.cafile");
+                return Optional.empty();
+            }
+            Path file = settings.truststore().get();
+            return store("mqtt.tls.truststore", file, settings.truststorePasswordFile(), problems)
+                    .map(Authorities.class::cast);
         }
+        if (needed && settings.cafile().isEmpty()) {
+            problems.add("mqtt.tls.cafile is missing, expected a PEM file with the authorities that sign client"
+                    + " certificates, or else mqtt.tls.truststore");
+        }
+        return settings.cafile().map(file -> new CaFile(readable("mqtt.tls.cafile", file, problems)));
+    }
+
+    private static Optional<Store> store(String key, Path file, Optional<Path> passwordFile, List<String> problems) {
+        Path store = readable(key, file, problems);
         if (passwordFile.isEmpty()) {
-            problems.add(key + "-password-file is missing, expected a file with the password of " + file.get());
+            problems.add(key + "-password-file is missing, expected a file with the password of " + file);
             return Optional.empty();
         }
-        return secret(key + "-password-file", passwordFile.get(), problems)
-                .map(password -> new Store(file.get().toAbsolutePath(), password));
+        return secret(key + "-password-file", passwordFile.get(), problems).map(password -> new Store(store, password));
+    }
+
+    /** Returns the absolute path. Symbolic links stay unresolved, because certbot renews a certificate by its link. */
+    private static Path readable(String key, Path file, List<String> problems) {
+        if (!Files.isReadable(file)) {
+            problems.add(key + " is '" + file + "', which cannot be read");
+        }
+        return file.toAbsolutePath();
     }
 
     private static Optional<String> secret(String key, Path file, List<String> problems) {

@@ -2,6 +2,8 @@ package io.hereabouts.bridge.listener;
 
 import io.hereabouts.bridge.config.Listeners;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
+import io.hereabouts.runtime.settings.PemFiles;
+import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.WatchedFile;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -12,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the keystore and the truststore of the encrypted listeners. A renewed file applies to new connections. */
+/** Reads the certificates and the key of the encrypted listeners. Renewed files apply to new connections. */
 final class TlsKeys implements WatchedFile.Format<SslContext> {
 
     private final Listeners.Tls settings;
@@ -29,22 +33,26 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     /**
      * Reads the files, and reads them again whenever one of them has changed.
      *
-     * @throws IllegalStateException if a file is unreadable, or its password is wrong
+     * @throws IllegalStateException if a file is unreadable, if its password is wrong, or if the key does not match the
+     *     certificate
      */
     static WatchedFile<SslContext> watch(Listeners.Tls settings, Duration interval) {
-        return new WatchedFile<>(
-                "mqtt.tls.keystore", settings.keystore().file(), interval, new TlsKeys(settings), outcome -> {});
+        var format = new TlsKeys(settings);
+        return switch (settings.identity()) {
+            case Listeners.PemPair pem -> new WatchedFile<>("mqtt.tls.cert", pem.cert(), interval, format, outcome -> {});
+            case Listeners.Keystore keystore ->
+                new WatchedFile<>("mqtt.tls.keystore", keystore.store().file(), interval, format, outcome -> {});
+        };
     }
 
     @Override
-    public SslContext parse(byte[] keystore) throws InvalidDocumentException {
+    public SslContext parse(byte[] content) throws InvalidDocumentException {
         try {
-            KeyStore store = load(keystore, settings.keystore());
-            if (!hasKey(store)) {
-                throw new InvalidDocumentException("has no private key");
-            }
-            var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, settings.keyPassword().toCharArray());
+            KeyManagerFactory keys =
+                    switch (settings.identity()) {
+                        case Listeners.PemPair pem -> identity(content, pem);
+                        case Listeners.Keystore keystore -> identity(content, keystore);
+                    };
             SslContextBuilder builder = SslContextBuilder.forServer(keys)
                     .protocols("TLSv1.3", "TLSv1.2")
                     .ciphers(settings.cipherSuites())
@@ -54,10 +62,44 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
                                 case OPTIONAL -> ClientAuth.OPTIONAL;
                                 case REQUIRED -> ClientAuth.REQUIRE;
                             });
-            if (settings.truststore().isPresent()) {
-                builder.trustManager(trust(settings.truststore().get()));
+            if (settings.authorities().isPresent()) {
+                builder.trustManager(
+                        switch (settings.authorities().get()) {
+                            case Listeners.CaFile pem -> PemFiles.trust("mqtt.tls.cafile", pem.file());
+                            case Listeners.Store truststore -> trust(truststore);
+                        });
             }
             return builder.build();
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new InvalidDocumentException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static KeyManagerFactory identity(byte[] cert, Listeners.PemPair files)
+            throws GeneralSecurityException, InvalidDocumentException {
+        List<X509Certificate> certificates = PemFiles.certificates(cert);
+        boolean isCombined = files.key().equals(files.cert());
+        String ofKey = isCombined ? "mqtt.tls.key names no other file, and this one " : "mqtt.tls.key " + files.key() + " ";
+        try {
+            byte[] key = isCombined ? cert : Files.readAllBytes(files.key());
+            return PemFiles.identity(certificates, PemFiles.privateKey(key, files.keyPassword()));
+        } catch (IOException e) {
+            throw new InvalidDocumentException(ofKey + "cannot be read: " + Settings.whyUnreadable(e));
+        } catch (GeneralSecurityException e) {
+            throw new InvalidDocumentException(ofKey + e.getMessage());
+        }
+    }
+
+    private static KeyManagerFactory identity(byte[] content, Listeners.Keystore keystore)
+            throws InvalidDocumentException {
+        try {
+            KeyStore store = load(content, keystore.store());
+            if (!hasKey(store)) {
+                throw new InvalidDocumentException("has no private key");
+            }
+            var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(store, keystore.keyPassword().toCharArray());
+            return keys;
         } catch (IOException | GeneralSecurityException e) {
             throw new InvalidDocumentException(unreadable(e));
         }
@@ -95,7 +137,8 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     }
 
     @Override
-    public Optional<Path> included(SslContext content) {
-        return settings.truststore().map(Listeners.Store::file);
+    public List<Path> included() {
+        Stream<Path> key = settings.identity() instanceof Listeners.PemPair pem ? Stream.of(pem.key()) : Stream.empty();
+        return Stream.concat(key, settings.authorities().map(Listeners.Authorities::file).stream()).toList();
     }
 }

@@ -63,11 +63,33 @@ class ListenersTest {
                         MqttListener.WEBSOCKET, 8000,
                         MqttListener.SECURE_WEBSOCKET, 8443));
         assertThat(config.listeners().tls()).hasValueSatisfying(tls -> {
-            assertThat(tls.keystore().password()).isEqualTo("hidden");
-            assertThat(tls.keyPassword()).isEqualTo("hidden");
+            var store = new Listeners.Store(directory.resolve("edge.p12"), "hidden");
+            assertThat(tls.identity()).isEqualTo(new Listeners.Keystore(store, "hidden"));
             assertThat(tls.client()).isEqualTo(ClientCertificate.REQUIRED);
         });
         assertThat(config.toString()).doesNotContain("hidden");
+    }
+
+    @Test
+    void shouldTakePemFilesInPlaceOfStores() throws Exception {
+        Path cert = Files.writeString(directory.resolve("fullchain.pem"), "");
+        Path key = Files.writeString(directory.resolve("privkey.pem"), "");
+        Map<String, String> settings = good();
+        settings.put("mqtt.tls.cert", cert.toString());
+        settings.put("mqtt.tls.cafile", cert.toString());
+        assertThatThrownBy(() -> config(settings))
+                .hasMessageContainingAll("keystore excludes mqtt.tls.cert", "truststore excludes mqtt.tls.cafile");
+
+        settings.keySet().removeIf(name -> name.contains("store"));
+        Listeners.Tls combined = config(settings).listeners().tls().orElseThrow();
+        assertThat(combined.identity()).isEqualTo(new Listeners.PemPair(cert, cert, ""));
+        assertThat(combined.authorities()).hasValue(new Listeners.CaFile(cert));
+
+        settings.put("mqtt.tls.key", key.toString());
+        settings.put("mqtt.tls.key-password-file", directory.resolve("password").toString());
+        Listeners.Tls separate = config(settings).listeners().tls().orElseThrow();
+        assertThat(separate.identity()).isEqualTo(new Listeners.PemPair(cert, key, "hidden"));
+        assertThat(separate.toString()).doesNotContain("hidden");
     }
 
     @Test
@@ -96,9 +118,9 @@ class ListenersTest {
                 .hasMessageContainingAll(
                         "mqtt.tls.keystore is '/nowhere/edge.p12', which cannot be read",
                         "mqtt.tls.keystore-password-file is '/nowhere/password', which cannot be read",
-                        "mqtt.tls.truststore is missing");
+                        "mqtt.tls.cafile is missing");
         assertThatThrownBy(() -> config(Map.of("mqtt.listeners", "tls")))
-                .hasMessageContaining("mqtt.tls.keystore is missing");
+                .hasMessageContaining("mqtt.tls.cert is missing");
         assertThatThrownBy(() -> config(Map.of(
                         "mqtt.listeners",
                         "tcp,websocket",

@@ -179,15 +179,24 @@ public interface StackSettings {
         @WithDefault("8883")
         int port();
 
-        /** A PKCS #12 or JKS file with the private key and the certificate of the edge. */
+        /** A PEM file with the certificate of the edge and those of its issuers. */
+        Optional<Path> cert();
+
+        /** A PEM file with the private key of the edge. If absent, the key is in the file of the certificate. */
+        Optional<Path> key();
+
+        /** A PEM file with the certificate authorities that are trusted to sign client certificates. */
+        Optional<Path> cafile();
+
+        /** A PKCS #12 or JKS file with the private key and the certificate of the edge, in place of PEM files. */
         Optional<Path> keystore();
 
         Optional<Path> keystorePasswordFile();
 
-        /** A file with the password of the private key. If absent, the password of the keystore is used. */
+        /** A file with the password of the private key. For a keystore, the default is its password. */
         Optional<Path> keyPasswordFile();
 
-        /** A PKCS #12 or JKS file with the certificate authorities that are trusted to sign client certificates. */
+        /** A PKCS #12 or JKS file in place of {@link #cafile}. */
         Optional<Path> truststore();
 
         Optional<Path> truststorePasswordFile();
@@ -339,7 +348,7 @@ public interface StackSettings {
         /** A PEM file with the client certificate that the field edge presents to the uplink. */
         Optional<Path> cert();
 
-        /** A PEM file with the private key of the client certificate, in PKCS #8. */
+        /** A PEM file with the private key of the client certificate. */
         Optional<Path> key();
 
         /** The size in bytes of the journal, in which the field edge stores publications on its own disk. */

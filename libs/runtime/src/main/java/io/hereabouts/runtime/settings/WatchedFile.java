@@ -34,9 +34,9 @@ public final class WatchedFile<T> implements AutoCloseable {
     public interface Format<T> {
         T parse(byte[] content) throws IOException, InvalidDocumentException;
 
-        /** Returns another file that the content refers to. A change of that file also causes a reload. */
-        default Optional<Path> included(T content) {
-            return Optional.empty();
+        /** Returns the other files that {@link #parse} reads. A change of one of them also causes a reload. */
+        default List<Path> included() {
+            return List.of();
         }
 
         /**
@@ -70,9 +70,9 @@ public final class WatchedFile<T> implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer;
 
-    // These are the bytes of the version that is in effect, and the bytes of the file that it includes.
+    // These are the bytes of the version that is in effect, and the bytes of the files that it includes.
     private byte[] seen;
-    private byte[] seenIncluded;
+    private byte[][] seenIncluded;
 
     /** The bytes that the previous check has refused; null if it has refused none. */
     private byte @Nullable [] lastRefused;
@@ -94,8 +94,8 @@ public final class WatchedFile<T> implements AutoCloseable {
         this.counter = counter;
         try {
             this.seen = Files.readAllBytes(path);
+            this.seenIncluded = readIncluded();
             this.content = format.parse(seen);
-            this.seenIncluded = included(content);
         } catch (IOException e) {
             throw new IllegalStateException(
                     setting + " is '" + path + "', which cannot be read: " + whyUnreadable(e), e);
@@ -130,15 +130,15 @@ public final class WatchedFile<T> implements AutoCloseable {
         byte[] file = new byte[0];
         try {
             file = Files.readAllBytes(path);
-            // The included file is read only if the main file is unchanged, because a changed one may no longer include
-            // it.
-            if (Arrays.equals(file, seen) && Arrays.equals(included(content), seenIncluded)) {
+            // These files are read before the format reads them, so the next check notices a change in between.
+            byte[][] included = readIncluded();
+            if (Arrays.equals(file, seen) && Arrays.deepEquals(included, seenIncluded)) {
                 restrictTo(file);
                 endRefusal();
                 return;
             }
             T next = format.parse(file);
-            seenIncluded = included(next);
+            seenIncluded = included;
             seen = file;
             content = next;
             endRefusal();
@@ -211,9 +211,17 @@ public final class WatchedFile<T> implements AutoCloseable {
                         : "");
     }
 
-    private byte[] included(T of) throws IOException {
-        Optional<Path> file = format.included(of);
-        return file.isPresent() ? Files.readAllBytes(file.get()) : new byte[0];
+    private byte[][] readIncluded() {
+        return format.included().stream().map(WatchedFile::readOrEmpty).toArray(byte[][]::new);
+    }
+
+    private static byte[] readOrEmpty(Path file) {
+        try {
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            // The format fails to read the file too, and can name it in its message.
+            return new byte[0];
+        }
     }
 
     @Override
