@@ -105,8 +105,13 @@ final class TokenRules {
         this.keys = keys;
         Set<JWSAlgorithm> algorithms = new LinkedHashSet<>();
         wanted.algorithms().forEach(name -> algorithms.add(JWSAlgorithm.parse(name)));
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        // A type means the same with and without "application/" (RFC 7515 §4.1.9, RFC 9068 §4).
+        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
+                JOSEObjectType.JWT,
+                new JOSEObjectType("application/jwt"),
+                new JOSEObjectType("at+jwt"),
+                new JOSEObjectType("application/at+jwt"),
+                null));
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithms, keys));
         DefaultJWTClaimsVerifier<SecurityContext> claims =
                 new DefaultJWTClaimsVerifier<>(

@@ -2,12 +2,15 @@ package io.hereabouts.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
 import io.hereabouts.security.AuthenticationResult.Admitted;
@@ -24,6 +27,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuthenticationTest {
 
@@ -155,6 +160,27 @@ class AuthenticationTest {
                 password("alice", ISSUER.token("carol", NOW.plusSeconds(60), "driver")),
                 0x86,
                 "the token belongs to 'carol'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JWT, true",
+        "application/jwt, true",
+        "at+jwt, true",
+        "application/at+jwt, true",
+        "application/at+JWT, true",
+        "logout+jwt, false",
+        "application/dpop+jwt, false"
+    })
+    void shouldAdmitOnlyTheTypesOfAccessTokens(String type, boolean isAdmitted) throws Exception {
+        var token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .type(new JOSEObjectType(type))
+                        .build(),
+                Tokens.claims("carol", NOW.plusSeconds(60), "driver").build());
+        token.sign(new ECDSASigner(ISSUER.key));
+
+        assertThat(token(token.serialize())).isInstanceOf(isAdmitted ? Admitted.class : Denied.class);
     }
 
     @Test
