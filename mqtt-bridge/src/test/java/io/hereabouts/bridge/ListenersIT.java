@@ -95,7 +95,10 @@ class ListenersIT {
         Store renewed = newKeys.make("localhost");
         Store trustsRenewed = newKeys.trusting("trust", renewed);
         var tls = new Listeners.Tls(
-                new Listeners.Keystore(served, TestKeys.PASSWORD), Optional.empty(), ClientCertificate.NONE, CipherSuites.DEFAULTS);
+                new Listeners.Keystore(served, TestKeys.PASSWORD),
+                Optional.empty(),
+                ClientCertificate.NONE,
+                CipherSuites.DEFAULTS);
         var listeners = new Listeners("localhost", Map.of(MqttListener.TLS, 0), "/mqtt", Optional.of(tls), 0, false);
         try (EdgeStack stack = new EdgeStack()) {
             int port = stack.edge("e", config -> config.listen(listeners).set("security.reload", "50ms"))

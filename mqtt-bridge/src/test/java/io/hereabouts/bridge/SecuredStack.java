@@ -134,7 +134,10 @@ class SecuredStack extends EdgeStack {
 
     private Listeners listeners(boolean proxyProtocol) {
         Listeners.Tls tls = new Listeners.Tls(
-                new Listeners.Keystore(server, TestKeys.PASSWORD), Optional.of(trust), ClientCertificate.OPTIONAL, CipherSuites.DEFAULTS);
+                new Listeners.Keystore(server, TestKeys.PASSWORD),
+                Optional.of(trust),
+                ClientCertificate.OPTIONAL,
+                CipherSuites.DEFAULTS);
         return new Listeners(
                 "localhost",
                 Map.of(

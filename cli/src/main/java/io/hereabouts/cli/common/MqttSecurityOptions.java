@@ -29,10 +29,7 @@ public final class MqttSecurityOptions {
     @Option(names = "--cert", paramLabel = "FILE", description = "client certificate in PEM format; needs --key")
     private @Nullable Path certificate;
 
-    @Option(
-            names = "--key",
-            paramLabel = "FILE",
-            description = "unencrypted private key for --cert in PEM format")
+    @Option(names = "--key", paramLabel = "FILE", description = "unencrypted private key for --cert in PEM format")
     private @Nullable Path key;
 
     public boolean isEncrypted() {

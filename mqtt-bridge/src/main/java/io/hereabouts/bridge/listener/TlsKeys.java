@@ -39,7 +39,8 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     static WatchedFile<SslContext> watch(Listeners.Tls settings, Duration interval) {
         var format = new TlsKeys(settings);
         return switch (settings.identity()) {
-            case Listeners.PemPair pem -> new WatchedFile<>("mqtt.tls.cert", pem.cert(), interval, format, outcome -> {});
+            case Listeners.PemPair pem ->
+                new WatchedFile<>("mqtt.tls.cert", pem.cert(), interval, format, outcome -> {});
             case Listeners.Keystore keystore ->
                 new WatchedFile<>("mqtt.tls.keystore", keystore.store().file(), interval, format, outcome -> {});
         };
@@ -48,11 +49,10 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     @Override
     public SslContext parse(byte[] content) throws InvalidDocumentException {
         try {
-            KeyManagerFactory keys =
-                    switch (settings.identity()) {
-                        case Listeners.PemPair pem -> identity(content, pem);
-                        case Listeners.Keystore keystore -> identity(content, keystore);
-                    };
+            KeyManagerFactory keys = switch (settings.identity()) {
+                case Listeners.PemPair pem -> identity(content, pem);
+                case Listeners.Keystore keystore -> identity(content, keystore);
+            };
             SslContextBuilder builder = SslContextBuilder.forServer(keys)
                     .protocols("TLSv1.3", "TLSv1.2")
                     .ciphers(settings.cipherSuites())
@@ -79,7 +79,8 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
             throws GeneralSecurityException, InvalidDocumentException {
         List<X509Certificate> certificates = PemFiles.certificates(cert);
         boolean isCombined = files.key().equals(files.cert());
-        String ofKey = isCombined ? "mqtt.tls.key names no other file, and this one " : "mqtt.tls.key " + files.key() + " ";
+        String ofKey =
+                isCombined ? "mqtt.tls.key names no other file, and this one " : "mqtt.tls.key " + files.key() + " ";
         try {
             byte[] key = isCombined ? cert : Files.readAllBytes(files.key());
             return PemFiles.identity(certificates, PemFiles.privateKey(key, files.keyPassword()));
@@ -139,6 +140,7 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
     @Override
     public List<Path> included() {
         Stream<Path> key = settings.identity() instanceof Listeners.PemPair pem ? Stream.of(pem.key()) : Stream.empty();
-        return Stream.concat(key, settings.authorities().map(Listeners.Authorities::file).stream()).toList();
+        return Stream.concat(key, settings.authorities().map(Listeners.Authorities::file).stream())
+                .toList();
     }
 }

@@ -60,7 +60,10 @@ final class Edges implements AutoCloseable {
             ports.put(kind, 0);
         }
         var tls = new Listeners.Tls(
-                new Listeners.Keystore(edgeKey, TestKeys.PASSWORD), Optional.of(truststore), certificate, CipherSuites.DEFAULTS);
+                new Listeners.Keystore(edgeKey, TestKeys.PASSWORD),
+                Optional.of(truststore),
+                certificate,
+                CipherSuites.DEFAULTS);
         var listeners = new Listeners("localhost", ports, PATH, Optional.of(tls), 0, proxyProtocol);
         return stack.edge(name, config -> config.listen(listeners).set("mqtt.max-packet", MAX_PACKET));
     }

@@ -80,7 +80,8 @@ class TlsKeysTest {
     void shouldReloadTheAuthoritiesOfClientsBesideOneCombinedFile() throws Exception {
         Path both = replace("both.pem", TestKeys.pemKey(server) + certificate(server));
         Path authorities = replace("ca.pem", certificate(server));
-        try (var watched = watch(new Listeners.PemPair(both, both, ""), Optional.of(new Listeners.CaFile(authorities)))) {
+        try (var watched =
+                watch(new Listeners.PemPair(both, both, ""), Optional.of(new Listeners.CaFile(authorities)))) {
             SslContext old = watched.content();
 
             replace("ca.pem", "");
@@ -99,8 +100,8 @@ class TlsKeysTest {
         Path cert = keys.pem(server);
 
         assertThatThrownBy(() -> watch(new Listeners.PemPair(cert, cert, ""), Optional.empty()))
-                .hasMessageStartingWith(
-                        "mqtt.tls.cert " + cert + ": mqtt.tls.key names no other file, and this one has no private key");
+                .hasMessageStartingWith("mqtt.tls.cert " + cert
+                        + ": mqtt.tls.key names no other file, and this one has no private key");
     }
 
     @Test

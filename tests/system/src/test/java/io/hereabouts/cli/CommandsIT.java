@@ -80,7 +80,11 @@ class CommandsIT {
         key = EdgeKeystore.make(directory);
         Path security =
                 Files.writeString(directory.resolve("security.yaml"), SECURITY.formatted(PasswordHash.of("secret")));
-        Map<String, String> settings = new HashMap<>(key.settings());
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "mqtt.tls.cert",
+                key.certificate().toString(),
+                "mqtt.tls.key",
+                key.key().toString()));
         settings.putAll(Map.of(
                 "data", directory.resolve("data").toString(),
                 "kafka.port", "0",
@@ -88,8 +92,7 @@ class CommandsIT {
                 "mqtt.listeners", "tcp,tls",
                 "mqtt.tls.port", "0",
                 "mqtt.tls.client-certificate", "optional",
-                "mqtt.tls.truststore", key.keystore().toString(),
-                "mqtt.tls.truststore-password-file", key.passwordFile().toString(),
+                "mqtt.tls.cafile", key.certificate().toString(),
                 "mqtt.tls.user-from-certificate", "true",
                 "security.file", security.toString()));
         stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), metrics);

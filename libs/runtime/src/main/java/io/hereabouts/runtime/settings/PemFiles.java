@@ -100,12 +100,12 @@ public final class PemFiles {
     /**
      * Returns a factory of key managers that present the certificate of a key, followed by those of its issuers.
      *
-     * @throws InvalidKeyException if the key belongs to none of the certificates
+     * @throws InvalidKeyException if the key belongs to none of the certificates, or only to an issuer's
      */
     public static KeyManagerFactory identity(List<X509Certificate> certificates, PrivateKey key)
             throws IOException, GeneralSecurityException {
         for (X509Certificate certificate : certificates) {
-            if (isPair(key, certificate.getPublicKey())) {
+            if (!isIssuer(certificate, certificates) && isPair(key, certificate.getPublicKey())) {
                 KeyStore store = emptyStore();
                 store.setKeyEntry("key", key, NO_PASSWORD, chainOf(certificate, certificates));
                 KeyManagerFactory identity = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -115,6 +115,13 @@ public final class PemFiles {
         }
         throw new InvalidKeyException("has a private key that does not match the certificate of "
                 + certificates.getFirst().getSubjectX500Principal());
+    }
+
+    private static boolean isIssuer(X509Certificate certificate, List<X509Certificate> all) {
+        var name = certificate.getSubjectX500Principal();
+        return all.stream()
+                .anyMatch(other -> other.getIssuerX500Principal().equals(name)
+                        && !other.getSubjectX500Principal().equals(name));
     }
 
     private static X509Certificate[] chainOf(X509Certificate own, List<X509Certificate> all) {
@@ -186,15 +193,14 @@ public final class PemFiles {
      */
     public static PrivateKey privateKey(byte[] content, String password) throws GeneralSecurityException {
         try (var keys = new KeyParser(text(content))) {
-            PrivateKeyInfo key =
-                    switch (keys.readObject()) {
-                        case null ->
-                            throw new InvalidKeyException(
-                                    "has no private key, expected a line such as '-----BEGIN PRIVATE KEY-----'");
-                        case PrivateKeyInfo pkcs8 -> pkcs8;
-                        case PEMKeyPair traditional -> traditional.getPrivateKeyInfo();
-                        case Object encrypted -> decrypt(encrypted, password.toCharArray());
-                    };
+            PrivateKeyInfo key = switch (keys.readObject()) {
+                case null ->
+                    throw new InvalidKeyException(
+                            "has no private key, expected a line such as '-----BEGIN PRIVATE KEY-----'");
+                case PrivateKeyInfo pkcs8 -> pkcs8;
+                case PEMKeyPair traditional -> traditional.getPrivateKeyInfo();
+                case Object encrypted -> decrypt(encrypted, password.toCharArray());
+            };
             return new JcaPEMKeyConverter().getPrivateKey(key);
         } catch (IOException | DecoderException e) {
             throw new InvalidKeyException("has no valid private key: " + e.getMessage(), e);

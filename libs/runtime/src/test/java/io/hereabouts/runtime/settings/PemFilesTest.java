@@ -74,8 +74,14 @@ class PemFilesTest {
     private static String certificate(String subject, String issuer, String key) throws Exception {
         Date day = Date.from(Instant.EPOCH);
         var builder = new JcaX509v3CertificateBuilder(
-                new X500Name("CN=" + issuer), BigInteger.ONE, day, day, new X500Name("CN=" + subject), pair(key).getPublic());
-        var signer = new JcaContentSignerBuilder("SHA256withRSA").build(pair("other RSA").getPrivate());
+                new X500Name("CN=" + issuer),
+                BigInteger.ONE,
+                day,
+                day,
+                new X500Name("CN=" + subject),
+                pair(key).getPublic());
+        var signer = new JcaContentSignerBuilder("SHA256withRSA")
+                .build(pair("other RSA").getPrivate());
         return pem(new PemObject("CERTIFICATE", builder.build(signer).getEncoded()));
     }
 
@@ -90,11 +96,13 @@ class PemFilesTest {
     private static String key(String name, String format) throws IOException {
         PrivateKeyInfo key = PrivateKeyInfo.getInstance(pair(name).getPrivate().getEncoded());
         return switch (format) {
-            case "PKCS #1" -> pem(new PemObject("RSA PRIVATE KEY", key.getPrivateKey().getOctets()));
+            case "PKCS #1" ->
+                pem(new PemObject("RSA PRIVATE KEY", key.getPrivateKey().getOctets()));
             // This is the output of 'openssl ecparam -genkey'.
             case "SEC 1" -> {
                 var curve = key.getPrivateKeyAlgorithm().getParameters().toASN1Primitive();
-                BigInteger secret = ECPrivateKey.getInstance(key.parsePrivateKey()).getKey();
+                BigInteger secret =
+                        ECPrivateKey.getInstance(key.parsePrivateKey()).getKey();
                 yield pem(new PemObject("EC PARAMETERS", curve.getEncoded()))
                         + pem(new PemObject("EC PRIVATE KEY", new ECPrivateKey(256, secret, curve).getEncoded()));
             }
@@ -155,6 +163,13 @@ class PemFilesTest {
     }
 
     @Test
+    void shouldRefuseTheKeyOfTheIssuer() {
+        assertThatThrownBy(() -> presented(
+                        certificate("edge", "root", "EC") + certificate("root", "root", "RSA"), key("RSA", "PKCS #1")))
+                .hasMessageEndingWith("does not match the certificate of CN=edge");
+    }
+
+    @Test
     void shouldNameTheFileThatIsWrongOrHalfWritten() throws Exception {
         String cert = certificate("edge", "edge", "EC");
         String key = key("EC", "PKCS #8");
@@ -176,7 +191,9 @@ class PemFilesTest {
         var key = pair("RSA").getPrivate();
         var provider = new BouncyCastleProvider();
         char[] password = "secret".toCharArray();
-        var pkcs8 = new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC).setProvider(provider).setPassword(password);
+        var pkcs8 = new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC)
+                .setProvider(provider)
+                .setPassword(password);
         var traditional = new JcePEMEncryptorBuilder("AES-256-CBC").setProvider(provider);
 
         for (PemObjectGenerator block : List.of(
