@@ -7,7 +7,8 @@
 publish:
   ## The Things Stack
   # The fields are those of the device's payload formatter, or else the raw payload in Base64. The position is from the
-  # formatter too, or else from the registry, unless the device has ever reported one.
+  # formatter too, or else from the registry, unless the device has ever been located. So give a tracker no location in
+  # the registry. With 'fixFailed', a tracker repeats its last fix.
   # Sample: v3/farm@ttn/devices/cow-7/up {"end_device_ids": {"device_id": "cow-7"},
   #   "received_at": "2024-03-01T10:15:00.123456789Z",
   #   "uplink_message": {"decoded_payload": {"battery": 80, "latitude": 49.4, "longitude": 8.6}}}
@@ -22,21 +23,33 @@ publish:
     to: 'readings/lora/{/end_device_ids/device_id}'
     entity: 'lora/{/end_device_ids/device_id}'
     location:
+      when: '!has(item.fixFailed) || !bool(item.fixFailed)'
       lon: >-
-        has(item.longitude) ? item.longitude : has(item.Longitude) ? item.Longitude : has(item.lon) ? item.lon
-        : has(item.gps_0) ? item.gps_0.longitude : has(item.gps_1) ? item.gps_1.longitude
-        : 'frm-payload' in payload.uplink_message.locations ? null : payload.uplink_message.locations.user.longitude
+        position(position(item) == null && size(payload.uplink_message.locations) == 1
+        ? payload.uplink_message.locations.user : item).lon
       lat: >-
-        has(item.latitude) ? item.latitude : has(item.Latitude) ? item.Latitude : has(item.lat) ? item.lat
-        : has(item.gps_0) ? item.gps_0.latitude : has(item.gps_1) ? item.gps_1.latitude
-        : 'frm-payload' in payload.uplink_message.locations ? null : payload.uplink_message.locations.user.latitude
+        position(position(item) == null && size(payload.uplink_message.locations) == 1
+        ? payload.uplink_message.locations.user : item).lat
+      accuracy: 'position(position(item) == null ? payload.uplink_message.locations.user : item).accuracy'
     time: /received_at
+  # The service frm-payload only repeats the position of an uplink, even if that is no new fix.
+  # Sample: v3/farm@ttn/devices/cow-7/location/solved {"end_device_ids": {"device_id": "cow-7"},
+  #   "received_at": "2024-03-01T10:15:00Z", "location_solved": {"service": "lora-cloud-geolocation-v3",
+  #   "location": {"latitude": 49.4, "longitude": 8.6, "accuracy": 30}}}
+  - topic: 'v3/+/devices/+/location/solved'
+    each: '[payload.location_solved]'
+    when: "!has(item.service) || item.service != 'frm-payload'"
+    to: 'readings/lora/{/end_device_ids/device_id}/location'
+    entity: 'lora/{/end_device_ids/device_id}'
+    location: {lon: position(item).lon, lat: position(item).lat, accuracy: position(item).accuracy}
+    time: /received_at
+    fields: item.location
   # Sample: v3/farm@ttn/devices/cow-7/join
   - {topic: 'v3/+/devices/+/join'}
   # Sample: v3/farm@ttn/devices/cow-7/down/queued
   - {topic: 'v3/+/devices/+/down/#'}
-  # Sample: v3/farm@ttn/devices/cow-7/location/solved
-  - {topic: 'v3/+/devices/+/location/solved'}
+  # Sample: v3/farm@ttn/devices/cow-7/up/normalized
+  - {topic: 'v3/+/devices/+/up/normalized'}
   # Sample: v3/farm@ttn/devices/cow-7/service/data
   - {topic: 'v3/+/devices/+/service/data'}
 
@@ -51,16 +64,27 @@ publish:
     to: 'readings/lora/{eui}'
     entity: 'lora/{eui}'
     location:
-      lon: 'has(item.Longitude) ? item.Longitude : has(item.lon) ? item.lon : item.longitude'
-      lat: 'has(item.Latitude) ? item.Latitude : has(item.lat) ? item.lat : item.latitude'
+      when: '!has(item.fixFailed) || !bool(item.fixFailed)'
+      lon: position(item).lon
+      lat: position(item).lat
+      accuracy: position(item).accuracy
     time: /time
-  # Sample: application/17/device/a84041000000b001/event/status {"time": "2024-03-01T10:15:00Z", "batteryLevel": 80}
-  - {topic: 'application/+/device/{eui}/event/status', entity: 'lora/{eui}', time: /time}
+  # The battery level is 0 if the device cannot measure it, or has an external power source.
+  # Sample: application/17/device/a84041000000b001/event/status {"time": "2024-03-01T10:15:00Z", "margin": 7,
+  #   "externalPowerSource": false, "batteryLevel": 80}
+  - topic: 'application/+/device/{eui}/event/status'
+    to: 'readings/lora/{eui}/status'
+    entity: 'lora/{eui}'
+    time: /time
+    fields:
+      batteryLevel: 'has(payload.batteryLevel) && payload.batteryLevel > 0 ? payload.batteryLevel : null'
+      externalPowerSource: /externalPowerSource
+      margin: /margin
   # Sample: application/17/device/a84041000000b001/event/location {"time": "2024-03-01T10:15:00Z",
-  #   "location": {"latitude": 49.4, "longitude": 8.6}}
+  #   "location": {"latitude": 49.4, "longitude": 8.6, "accuracy": 30}}
   - topic: 'application/+/device/{eui}/event/location'
     entity: 'lora/{eui}'
-    location: {lon: /location/longitude, lat: /location/latitude}
+    location: {lon: /location/longitude, lat: /location/latitude, accuracy: /location/accuracy}
     time: /time
   # Check that the rules for up, status and location come first, as this rule matches them.
   # Sample: application/17/device/a84041000000b001/event/txack
@@ -128,6 +152,8 @@ publish:
       when: "!('position.valid' in payload) || payload['position.valid']"
       lon: /position.longitude
       lat: /position.latitude
+      accuracy: "'position.accuracy' in payload ? payload['position.accuracy'] : 0"
+      time: "'position.timestamp' in payload ? payload['position.timestamp'] : payload.timestamp"
     time: /timestamp
     fields: {speed: /position.speed, heading: /position.direction, parameters: payload}
 
@@ -142,6 +168,8 @@ publish:
       when: "!('position.valid' in item) || item['position.valid']"
       lon: item['position.longitude']
       lat: item['position.latitude']
+      accuracy: "'position.accuracy' in item ? item['position.accuracy'] : 0"
+      time: "'position.timestamp' in item ? item['position.timestamp'] : item.timestamp"
     time: item.timestamp
     fields: {speed: "item['position.speed']", heading: "item['position.direction']", parameters: item}
 
@@ -314,6 +342,7 @@ publish:
       heading: "item[1] == 'A' && item[7] != '' ? dyn(double(item[7])) : null"
 
   ## Meshtastic, JSON
+  # Firmware 2.8 has removed JSON; see the next rule.
   # Chat is left out, and so are waypoints, which have the key 'expire' and the position of another place. Each gateway
   # sends its own copy of a packet, with its own 'timestamp'. A channel can blur positions to 10 to 19 bits.
   # Sample: msh/EU_868/2/json/LongFast/!0badc0de {"from": 3000000101, "id": 77, "type": "position",
@@ -323,10 +352,30 @@ publish:
     to: 'readings/node/{/from}/{/type}'
     entity: 'node/{/from}'
     location:
+      when: '!has(item.precision_bits) || item.precision_bits >= 10'
       lon: item.longitude_i / 1e7
       lat: item.latitude_i / 1e7
       accuracy: >-
-        has(item.precision_bits) && item.precision_bits >= 10 && item.precision_bits < 20
+        has(item.precision_bits) && item.precision_bits < 20
+        ? 23345 / [1, 2, 4, 8, 16, 32, 64, 128, 256, 512][int(item.precision_bits) - 10] : 0
+    time: 'has(item.timestamp) ? item.timestamp : has(item.time) ? item.time : payload.timestamp'
+    message-id: /id
+
+  ## Meshtastic, Protocol Buffers
+  # Turn off the gateway's setting mqtt.encryption_enabled, because the rule cannot read encrypted packets.
+  # Check that the gateway's JSON is off, or has no rule, because each packet would be read twice.
+  # Sample in Base64: msh/EU_868/2/e/LongFast/!0badc0de CiQNZV7QsiITCAMSDw2A13EdFYBBIAUlpKrhZTVNAAAAPaeq4WU=
+  - topic: '{root...}/2/e/+/+'
+    format: meshtastic
+    each: 'has(payload.payload) ? [payload.payload] : []'
+    to: 'readings/node/{/from}/{/type}'
+    entity: 'node/{/from}'
+    location:
+      when: '!has(item.precision_bits) || item.precision_bits >= 10'
+      lon: item.longitude_i / 1e7
+      lat: item.latitude_i / 1e7
+      accuracy: >-
+        has(item.precision_bits) && item.precision_bits < 20
         ? 23345 / [1, 2, 4, 8, 16, 32, 64, 128, 256, 512][int(item.precision_bits) - 10] : 0
     time: 'has(item.timestamp) ? item.timestamp : has(item.time) ? item.time : payload.timestamp'
     message-id: /id
@@ -400,19 +449,38 @@ publish:
 
   ## Sensor.Community
   # The firmware posts this JSON over HTTP. The field 'values' also has the sensors that the rule does not name.
+  # Without a fix, a GPS receiver gives its last position, or else -200.
   # Sample: airrohr/9900081 {"esp8266id": "9900081", "sensordatavalues": [{"value_type": "SDS_P1", "value": "41.00"},
   #   {"value_type": "SDS_P2", "value": "7.10"}, {"value_type": "temperature", "value": "20.50"},
-  #   {"value_type": "humidity", "value": "61.00"}, {"value_type": "BMP_pressure", "value": "101300"}]}
+  #   {"value_type": "humidity", "value": "61.00"}, {"value_type": "BMP_pressure", "value": "101300"},
+  #   {"value_type": "SCD30_co2_ppm", "value": "420"}, {"value_type": "DNMS_noise_LAeq", "value": "55.10"},
+  #   {"value_type": "GPS_lat", "value": "49.400000"}, {"value_type": "GPS_lon", "value": "8.600000"},
+  #   {"value_type": "GPS_timestamp", "value": "2024-03-01T10:15:00.000"}]}
   - topic: 'airrohr/+'
     to: 'readings/air/{/esp8266id}'
     entity: 'air/{/esp8266id}'
+    location:
+      when: double(lookup(payload.sensordatavalues, 'value_type', 'GPS_lat').value) != -200.0
+      lon: lookup(payload.sensordatavalues, 'value_type', 'GPS_lon').value
+      lat: lookup(payload.sensordatavalues, 'value_type', 'GPS_lat').value
+      time: lookup(payload.sensordatavalues, 'value_type', 'GPS_timestamp').value + 'Z'
+    time: arrival
     fields:
-      pm10: double(lookup(payload.sensordatavalues, 'value_type', ['SDS_P1', 'PMS_P1', 'SPS30_P1']).value)
-      pm25: double(lookup(payload.sensordatavalues, 'value_type', ['SDS_P2', 'PMS_P2', 'SPS30_P2']).value)
+      pm10: >-
+        double(lookup(payload.sensordatavalues, 'value_type',
+        ['SDS_P1', 'PMS_P1', 'SPS30_P1', 'HPM_P1', 'NPM_P1', 'IPS_P1']).value)
+      pm25: >-
+        double(lookup(payload.sensordatavalues, 'value_type',
+        ['SDS_P2', 'PMS_P2', 'SPS30_P2', 'HPM_P2', 'NPM_P2', 'IPS_P2']).value)
       temperature: >-
         double(lookup(payload.sensordatavalues, 'value_type',
-        ['temperature', 'BME280_temperature', 'BMP280_temperature', 'BMP_temperature']).value)
-      humidity: double(lookup(payload.sensordatavalues, 'value_type', ['humidity', 'BME280_humidity']).value)
+        ['temperature', 'BME280_temperature', 'BMP280_temperature', 'BMP_temperature', 'HTU21D_temperature',
+        'SHT3X_temperature', 'DS18B20_temperature', 'SCD30_temperature']).value)
+      humidity: >-
+        double(lookup(payload.sensordatavalues, 'value_type',
+        ['humidity', 'BME280_humidity', 'HTU21D_humidity', 'SHT3X_humidity', 'SCD30_humidity']).value)
+      co2: double(lookup(payload.sensordatavalues, 'value_type', 'SCD30_co2_ppm').value)
+      noise: double(lookup(payload.sensordatavalues, 'value_type', 'DNMS_noise_LAeq').value)
       pascals: >-
         double(lookup(payload.sensordatavalues, 'value_type',
         ['BME280_pressure', 'BMP280_pressure', 'BMP_pressure']).value)
@@ -436,7 +504,7 @@ publish:
   - topic: 'teslamate/cars/{car}/battery_level'
     to: 'readings/tesla/{car}/battery'
     entity: 'tesla/{car}'
-    fields: {battery: double(text)}
+    fields: {battery: "text == '' ? null : dyn(double(text))"}
   # Check that the rules for location, speed, state and battery_level come first, as this rule matches them.
   # Sample: teslamate/cars/1/odometer 4100
   - {topic: 'teslamate/cars/{car}/#', entity: 'tesla/{car}'}
@@ -459,12 +527,13 @@ publish:
   # Sample: osmand/ann {"id": "48241179", "timestamp": "1709288100", "lat": "49.4", "lon": "8.6", "speed": "4.1",
   #   "bearing": "90.0", "accuracy": "12.0", "batt": "80.0"}
   - topic: 'osmand/{phone}'
-    each: '[has(payload.location) ? payload.location : payload]'
+    each: '[has(payload.location) && type(payload.location) == map ? payload.location : payload]'
     to: 'readings/phone/{phone}'
     entity: 'phone/{phone}'
     location:
-      lon: 'has(item.coords) ? item.coords.longitude : item.lon'
-      lat: 'has(item.coords) ? item.coords.latitude : item.lat'
+      when: "!has(item.valid) || item.valid in [true, 1, 'true', '1']"
+      lon: "has(item.coords) ? item.coords.longitude : has(item.location) ? item.location.split(',')[1] : item.lon"
+      lat: "has(item.coords) ? item.coords.latitude : has(item.location) ? item.location.split(',')[0] : item.lat"
       accuracy: 'has(item.coords) ? item.coords.accuracy : item.accuracy'
     time: item.timestamp
     fields:

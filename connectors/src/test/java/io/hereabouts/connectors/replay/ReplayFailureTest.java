@@ -39,7 +39,7 @@ class ReplayFailureTest extends InMemoryReplay {
                         "A;31.02.2024;0;1;1;x",
                         "A;31.03.2024;2;1;1;x",
                         "A".repeat(2_000) + ";01.03.2024;3;1;1;x",
-                        "A+;01.03.2024;3;1;1;x",
+                        "A\u0001B;01.03.2024;3;1;1;x",
                         "A;01.03.2024;4;\"1;1;x",
                         "A;27.10.2024;2;1;1;x"),
                 StandardCharsets.UTF_8);
@@ -61,7 +61,7 @@ class ReplayFailureTest extends InMemoryReplay {
                         "bad.csv:6 time: 2024-03-31T02:00 does not exist in Europe/Berlin; to publish the row,"
                                 + " set file.gap to shift",
                         "bad.csv:7 entity: entity id has 2003 bytes, the limit is 256",
-                        "bad.csv:8 to: topic name has wildcard '+' at index 9",
+                        "bad.csv:8 to: the topic name has the control character or noncharacter U+0001 at index 9",
                         "bad.csv:9 quote of column 4 is not closed",
                         "bad.csv:11 is not UTF-8",
                         "bad.csv:12 is longer than 1 MiB, the rest is cut off");

@@ -272,6 +272,11 @@ final class Language {
                         List.of(List.class, String.class, Object.class),
                         arguments -> lookup((List<?>) arguments[0], (String) arguments[1], arguments[2])));
         cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                        "position",
+                        CelOverloadDecl.newGlobalOverload(
+                                "position", SimpleType.DYN, MapType.create(SimpleType.DYN, SimpleType.DYN))))
+                .addFunctionBindings(CelFunctionBinding.from("position", Map.class, DecodedPosition::in));
+        cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                         "bool",
                         CelOverloadDecl.newGlobalOverload("double_to_bool", SimpleType.BOOL, SimpleType.DOUBLE)))
                 .addFunctionBindings(CelFunctionBinding.fromOverloads(

@@ -541,7 +541,7 @@ export const FORMS = {
                 label: 'Format of the payload',
                 type: 'mapping',
                 placeholder: 'json',
-                hint: 'json, cbor, gtfs-realtime, senml, or {"protobuf": {"descriptor": "<Base64>", "message": "<name>"}}',
+                hint: 'json, cbor, gtfs-realtime, meshtastic, senml, or {"protobuf": {"descriptor": "<Base64>", "message": "<name>"}}',
                 isRare: true,
             },
             { name: 'each', label: 'List whose elements become "item"', example: '/data/bikes', isRare: true },

@@ -92,7 +92,7 @@ public final class Mapping {
         if (written.has("when") && !written.has("each")) {
             written.problem("when", "selects the items of 'each', which is missing");
         }
-        this.to = written.parsed("to", text -> scope.template(text, Mapping::topicName))
+        this.to = written.parsed("to", text -> scope.topicTemplate(text, Mapping::topicName))
                 .orElse(null);
         this.entity = written.parsed("entity", text -> scope.template(text, Mapping::entityId))
                 .orElse(null);

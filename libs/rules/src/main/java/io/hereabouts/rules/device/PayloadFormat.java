@@ -75,9 +75,10 @@ interface PayloadFormat {
                 yield payload -> withNullForNan(exact.decode(payload));
             }
             case "gtfs-realtime" -> ProtobufFormat.gtfsRealtime(maxTokens);
+            case "meshtastic" -> new MeshtasticFormat(maxTokens);
             case "senml" -> new SenmlFormat(named("json", maxTokens, acceptsNan), named("cbor", maxTokens));
             default ->
-                throw new IllegalArgumentException("expected json, cbor, gtfs-realtime, senml or"
+                throw new IllegalArgumentException("expected json, cbor, gtfs-realtime, meshtastic, senml or"
                         + " {protobuf: {descriptor: <base64>, message: <name>}}");
         };
     }

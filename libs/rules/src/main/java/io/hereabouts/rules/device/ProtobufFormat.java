@@ -46,7 +46,7 @@ final class ProtobufFormat implements PayloadFormat {
     private final Descriptor type;
     private final int maxTokens;
 
-    private ProtobufFormat(Descriptor type, int maxTokens) {
+    ProtobufFormat(Descriptor type, int maxTokens) {
         this.maxTokens = maxTokens;
         this.type = type;
     }

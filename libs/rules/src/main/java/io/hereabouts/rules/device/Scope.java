@@ -113,12 +113,22 @@ final class Scope {
     }
 
     /**
-     * Parses a template for an entity id or a topic name, such as {@code sensor/{device}}.
+     * Parses a template for an entity id, such as {@code sensor/{device}}.
      *
      * @param check validates a sample result. If the literal parts were invalid, no input could give a valid result.
      */
     Text template(String source, Consumer<String> check) {
         return template(source, check, value -> value::identifier);
+    }
+
+    /**
+     * Parses a template for a topic name like {@link #template(String, Consumer)}. An id may contain the wildcards of
+     * MQTT, as one in Base64 does, so these are percent-encoded. All other ids stay as they are, even with {@code %}.
+     */
+    Text topicTemplate(String source, Consumer<String> check) {
+        // The check refuses a wildcard in the literal parts.
+        Text name = template(source, check);
+        return evaluation -> name.of(evaluation).replace("+", "%2B").replace("#", "%23");
     }
 
     /** Parses a template like {@link #template(String, Consumer)}, whose values become text in another way. */

@@ -121,7 +121,7 @@ class DerivationTest {
                 {"base": 1700000000, "city": "Berlin", "bikes": [
                   {"id": "a", "lon": 13.5, "lat": 52.5, "t": 20, "range": 4100, "reserved": false},
                   {"lon": 13.4, "lat": 52.5, "t": 15},
-                  {"id": "a+", "t": 15},
+                  {"id": "", "t": 15},
                   {"id": "a", "t": 10, "range": null}]}""");
 
         assertThat(payloads(derivation))
@@ -309,9 +309,11 @@ class DerivationTest {
 
         assertThat(derivation.publications())
                 .map(one -> one.topic() + " " + one.metadata().entity())
-                .containsExactly("bikes/b1 bike/b1", "bikes/b2 bike/b2");
-        assertThat(payloads(derivation)).containsExactly("{\"id\":\"b1\",\"range\":5}", "{\"id\":\"b2\",\"range\":7}");
-        assertThat(derivation.problems()).map(Problem::index).containsExactly(1, 2);
+                .containsExactly("bikes/b1 bike/b1", "bikes/%23 bike/#", "bikes/b2 bike/b2");
+        assertThat(payloads(derivation))
+                .containsExactly(
+                        "{\"id\":\"b1\",\"range\":5}", "{\"id\":\"#\",\"range\":6}", "{\"id\":\"b2\",\"range\":7}");
+        assertThat(derivation.problems()).map(Problem::index).containsExactly(2);
     }
 
     @Test

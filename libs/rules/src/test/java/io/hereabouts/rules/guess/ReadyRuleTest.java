@@ -12,7 +12,10 @@ import io.hereabouts.edgeapi.Unrecognized;
 import io.hereabouts.rules.RuleSet;
 import io.hereabouts.rules.device.DeviceMessage;
 import io.hereabouts.rules.device.DeviceRules;
+import io.hereabouts.rules.device.Metadata;
+import io.hereabouts.rules.device.PublishRule;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
+import io.hereabouts.schemas.geometry.ReportedLocation;
 import io.hereabouts.schemas.state.Measured;
 import io.hereabouts.schemas.state.Values;
 import io.hereabouts.testkit.data.PublishedData;
@@ -21,6 +24,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -114,13 +118,19 @@ class ReadyRuleTest {
                     owntracks/a/b | {'_type':'location','batt':-1,'lat':1,'lon':2} | POINT (2 1) null {'battery':null,'speed':null,'heading':null,'altitude':null}
                     osmand/a | {'location':{'coords':{'speed':-1},'battery':{'level':-1}}} | null null {'knots':null,'battery':null,'alarm':''}
                     osmand/a | {'lat':1,'lon':2}                             | POINT (2 1) null {'knots':null,'alarm':''}
-                    airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'PMS_P1','value':'7.5'}]} | null null {'pm10':7.5,'values':[{'value_type':'PMS_P1','value':'7.5'}]}
+                    airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'PMS_P1','value':'7.5'}]} | null 2024-03-01T10:15:00Z {'pm10':7.5,'values':[{'value_type':'PMS_P1','value':'7.5'}]}
                     teslamate/cars/1/state | driving                                   | null null {'state':'driving'}
                     teslamate/cars/1/state | asleep                                    | null null {'state':'asleep','speed':0}
                     msh/2/json/a/b | {'from':1,'type':'position','timestamp':1709288109,'payload':{'time':1709288105,'timestamp':1709288100}} | null 2024-03-01T10:15:00Z {'time':1709288105,'timestamp':1709288100}
                     teslamate/cars/1/speed | ``                                        | null null {'speed':0}
                     msh/US/TX/2/json/a/b | {'from':1,'type':'telemetry','timestamp':1709288100,'payload':{'v':4}} | null 2024-03-01T10:15:00Z {'v':4}
                     msh/US/2/json/a/b | {'from':1,'type':'position','payload':{'expire':0,'latitude_i':1,'longitude_i':2}} |
+                    msh/US/2/json/a/b | {'from':1,'type':'position','payload':{'latitude_i':1,'longitude_i':2,'precision_bits':4}} | null null {'latitude_i':1,'longitude_i':2,'precision_bits':4}
+                    application/a/device/b/event/status | {'margin':7,'externalPowerSource':true,'batteryLevel':0.0} | null null {'batteryLevel':null,'externalPowerSource':true,'margin':7}
+                    v3/a/devices/b/location/solved | {'end_device_ids':{'device_id':'b'},'location_solved':{'service':'frm-payload','location':{'latitude':1,'longitude':2}}} |
+                    teslamate/cars/1/battery_level | ``                                | null null {'battery':null}
+                    osmand/a | {'lat':1,'lon':2,'valid':'false'}             | null null {'knots':null,'alarm':''}
+                    osmand/a | {'location':'1,2','valid':'1'}                | POINT (2 1) null {'knots':null,'alarm':''}
                     msh/US/2/json/a/b | {'from':1,'type':'text','payload':{'text':'hi'}} |
                     """)
     void shouldReadTheOtherMessagesOfAFormat(String topic, String payload, String expected) {
@@ -132,6 +142,117 @@ class ReadyRuleTest {
                 .map(one ->
                         one.location() + " " + one.time() + " " + one.payload().replace('"', '\''))
                 .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    {'lat':1,'lng':2,'hacc':9}                                 | 2.0 1.0 9.0
+                    {'lat':1,'long':2,'acc':{'x':1}}                           | 2.0 1.0 0.0
+                    {'lat':'1','lon':'2','acc':7}                              | 2.0 1.0 7.0
+                    {'latitudeDeg':1,'longitudeDeg':2,'fixFailed':false}       | 2.0 1.0 0.0
+                    {'gps_lat':1,'gps_lng':2,'accuracy':30}                    | 2.0 1.0 30.0
+                    {'gps_count':3,'gps_136':{'latitude':1,'longitude':2}}     | 2.0 1.0 0.0
+                    {'gpsLocation':{'7':{'latitude':1,'longitude':2}}}         | 2.0 1.0 0.0
+                    {'position':{'latitude':1,'longitude':2,'accuracy':5}}     | 2.0 1.0 5.0
+                    {'lat':0,'lon':0,'gps_2':{'latitude':1,'longitude':2}}     | 2.0 1.0 0.0
+                    {'latitudeDeg':1,'longitudeDeg':2,'fixFailed':true}        | none
+                    {'fixFailed':true,'cached':{'latitudeDeg':1,'longitudeDeg':2}} | none
+                    {'gps_3':{'latitude':0,'longitude':0}}                     | none
+                    {'latitude':null,'longitude':null}                         | none
+                    """)
+    void shouldFindThePositionThatALoRaWanCodecHasDecoded(String decoded, String expected) {
+        // The gateway's place and the place in the registry must not stand in for a tracker without a fix.
+        String elsewhere = "{'latitude':8,'longitude':9}";
+        String things = "{'end_device_ids':{'device_id':'b'},'uplink_message':{'decoded_payload':" + decoded
+                + ",'rx_metadata':[{'location':" + elsewhere + "}],'locations':{'user':" + elsewhere + "}}}";
+        String chirpStack = "{'object':" + decoded + ",'rxInfo':[{'location':" + elsewhere + "}]}";
+
+        assertThat(position("v3/a/devices/b/up", things)).isEqualTo(expected);
+        assertThat(position("application/a/device/b/event/up", chirpStack)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'locations':{'user':{'latitude':1,'longitude':2,'accuracy':4}}}} | 2.0 1.0 4.0
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'locations':{'solver':{'latitude':3,'longitude':4},'user':{'latitude':1,'longitude':2}}}} | none
+                    v3/a/devices/b/up | {'end_device_ids':{'device_id':'b'},'uplink_message':{'decoded_payload':{'geofence_center':{'latitude':1,'longitude':2}}}} | none
+                    v3/a/devices/b/location/solved | {'end_device_ids':{'device_id':'b'},'location_solved':{'service':'solver','location':{'latitude':1,'longitude':2,'accuracy':900}}} | 2.0 1.0 900.0
+                    application/a/device/b/event/location | {'location':{'latitude':1,'longitude':2,'accuracy':900}} | 2.0 1.0 900.0
+                    messages/a | [{'ident':1,'timestamp':1709288100,'position.latitude':1,'position.longitude':2,'position.accuracy':25}] | 2.0 1.0 25.0
+                    airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'GPS_lat','value':'-200.000000'},{'value_type':'GPS_lon','value':'-200.000000'}]} | none
+                    """)
+    void shouldReadAPositionWithItsAccuracyOrNone(String topic, String payload, String expected) {
+        assertThat(position(topic, payload)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    flespi/message/gw/devices/1 | {'ident':1,'timestamp':1709288100,'position.timestamp':1709284500,'position.latitude':1,'position.longitude':2}
+                    airrohr/1 | {'esp8266id':'1','sensordatavalues':[{'value_type':'GPS_lat','value':'1'},{'value_type':'GPS_lon','value':'2'},{'value_type':'GPS_timestamp','value':'2024-03-01T09:15:00.000'}]}
+                    """)
+    void shouldGiveAnOldFixItsOwnTime(String topic, String payload) {
+        Metadata read = metadata(topic, payload);
+
+        assertThat(read.time()).hasValue(Instant.parse(NOW).toEpochMilli());
+        assertThat(Objects.requireNonNull(read.location()).time())
+                .hasValue(Instant.parse("2024-03-01T09:15:00Z").toEpochMilli());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HPM_P1, pm10", "NPM_P2, pm25", "IPS_P1, pm10", "SHT3X_temperature, temperature",
+        "DS18B20_temperature, temperature", "HTU21D_humidity, humidity", "SCD30_co2_ppm, co2", "DNMS_noise_LAeq, noise"
+    })
+    void shouldReadTheSensorsOfSensorCommunity(String name, String field) {
+        String payload = "{'esp8266id':'1','sensordatavalues':[{'value_type':'" + name + "','value':'7.5'}]}";
+
+        assertThat(derived(message("airrohr/1", payload))
+                        .publications()
+                        .getFirst()
+                        .payload())
+                .startsWith("{\"" + field + "\":7.5,");
+    }
+
+    @Test
+    void shouldEscapeTheWildcardsOfAnIdInTheTopicNameOnly() {
+        String feed = "{'data':{'bikes':[{'bike_id':'a+b#c%==','lat':1,'lon':2}]}}";
+
+        assertThat(derived(message("gbfs/town/free_bike_status", feed)).publications())
+                .map(one -> one.topic() + " " + one.entity())
+                .containsExactly("readings/bike/a%2Bb%23c%== bike/a+b#c%==");
+    }
+
+    /** The packets are two positions, the metrics of a device and of its environment, a chat and a waypoint. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    CiINZV7QsiIRCAMSDQ1ATgjsFSBo1NW4AQ01TQAAAD2nquFl | POINT (-70.75 -33.5) 2024-03-01T10:15:03Z {'latitude_i':-335000000,'longitude_i':-707500000,'precision_bits':13}
+                    ChoNZV7QsiIJCAMSBSWkquFlNU0AAAA9p6rhZQ== | null 2024-03-01T10:15:00Z {'time':1709288100}
+                    CiMNZV7QsiISCEMSDg0FAAAAEgcIUBUzM4NANU0AAAA9p6rhZQ== | null 2024-03-01T10:15:03Z {'battery_level':80,'voltage':4.1}
+                    Ch4NZV7QsiINCEMSCRoHDQAAAABoWjVNAAAAPaeq4WU= | null 2024-03-01T10:15:03Z {'temperature':0.0,'wind_direction':90}
+                    ChcNZV7QsiIGCAESAmhpNU0AAAA9p6rhZQ== |
+                    Ch8NZV7QsiIOCAgSChWA13EdHYBBIAU1TQAAAD2nquFl |
+                    """)
+    void shouldReadTheProtobufOfMeshtasticLikeItsJson(String packet, String expected) {
+        DerivedReport derived = derived(new SampleMessage("msh/US/2/e/a/!b", "c", "", NOW, packet, true, false));
+
+        assertThat(derived.problems()).isEmpty();
+        assertThat(derived.publications())
+                .map(one ->
+                        one.location() + " " + one.time() + " " + one.payload().replace('"', '\''))
+                .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ChUNZV7QsioEYWJjZDVNAAAAPaeq4WU=, turn off mqtt.encryption_enabled",
+        "ChcNZV7QsiIGCAMSAg0BNU0AAAA9p6rhZQ==, is not a meshtastic.Position",
+        "EgFh, has no packet"
+    })
+    void shouldSayWhyAPacketOfMeshtasticIsUnreadable(String packet, String reason) {
+        DerivedReport derived = derived(new SampleMessage("msh/US/2/e/a/!b", "c", "", NOW, packet, true, false));
+
+        assertThat(derived.publications()).isEmpty();
+        assertThat(derived.problems()).singleElement().asString().contains(reason);
     }
 
     @Test
@@ -245,6 +366,21 @@ class ReadyRuleTest {
 
         GeneratedSection.verify(
                 "docs/guides/devices.md", "formats", "| format | first topic pattern |\n|---|---|\n" + rows);
+    }
+
+    private static DerivedReport derived(SampleMessage message) {
+        return Objects.requireNonNull(rules.report(DeviceMessage.of(message)).derived());
+    }
+
+    private static Metadata metadata(String topic, String payload) {
+        PublishRule.Match match = Objects.requireNonNull(rules.match(DeviceMessage.of(message(topic, payload))));
+        return match.derives() ? match.derive().publications().getFirst().metadata() : match.metadata();
+    }
+
+    /** Returns the longitude, the latitude and the accuracy. */
+    private static String position(String topic, String payload) {
+        ReportedLocation at = metadata(topic, payload).location();
+        return at == null ? "none" : at.location().lon() + " " + at.location().lat() + " " + at.accuracy();
     }
 
     private static SampleMessage sampleOn(String topic) {
