@@ -2,31 +2,43 @@ package io.hereabouts.bridge.runtime;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.DaemonThreads;
+import io.hereabouts.runtime.ops.HealthCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.producer.BufferExhaustedException;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Kafka producer whose {@link #send} never blocks, so that event loops can call it. The producer fetches all metadata
  * when it is opened, and a record fails at once if the buffer is full. The producer is idempotent, so the records that
- * one caller sends to one partition arrive in order. Thread-safe.
+ * one caller sends to one partition arrive in order. While no broker answers, records {@linkplain WaitingRecords wait}
+ * for the brokers, which may come back at other addresses. Thread-safe.
  */
-public final class EdgeProducer implements AutoCloseable {
+public final class EdgeProducer implements HealthCheck, AutoCloseable {
 
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration NO_TIMEOUT = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** An estimate of the heap that the objects of a waiting record take, in bytes. */
+    private static final int RECORD_OVERHEAD = 256;
+
     private static final long NEVER_IDLE_MILLIS = TimeUnit.DAYS.toMillis(3650);
 
     private final KafkaProducer<byte[], byte[]> producer;
@@ -34,6 +46,9 @@ public final class EdgeProducer implements AutoCloseable {
     private final long bufferBytes;
     private final boolean lingers;
     private final LoneRecords loneRecords = new LoneRecords();
+    private final ProducerFailure producerFailure = new ProducerFailure();
+    private final WaitingRecords waiting;
+    private final Map<String, Integer> partitionCounts = new ConcurrentHashMap<>();
 
     /**
      * Flushes the producer, so that {@link LoneRecords} are sent without waiting for {@code linger.ms}. This needs its
@@ -41,11 +56,13 @@ public final class EdgeProducer implements AutoCloseable {
      */
     private final ExecutorService flusher;
 
-    private EdgeProducer(Map<String, Object> settings, KafkaHealth health) {
+    private EdgeProducer(Map<String, Object> settings, Duration timeout, KafkaHealth health) {
         this.producer = new KafkaProducer<>(settings);
         this.bufferBytes = (Long) Objects.requireNonNull(
                 ProducerConfig.configDef().parse(settings).get(ProducerConfig.BUFFER_MEMORY_CONFIG));
         this.health = health;
+        this.waiting = new WaitingRecords(
+                bufferBytes, timeout, DaemonThreads.named(settings.get(ProducerConfig.CLIENT_ID_CONFIG) + "-waiting"));
         this.lingers =
                 !String.valueOf(settings.get(ProducerConfig.LINGER_MS_CONFIG)).equals("0");
         this.flusher = new ThreadPoolExecutor(
@@ -61,7 +78,8 @@ public final class EdgeProducer implements AutoCloseable {
     /**
      * Connects, and waits for the metadata of the Kafka topics.
      *
-     * @param timeout the time after which a record fails if Kafka has not acknowledged it
+     * @param timeout the time after which a record fails if Kafka has not acknowledged it. For a record that has
+     *     waited for the brokers, this time begins again when they answer.
      * @param topics all Kafka topics that will be written to
      */
     static EdgeProducer open(
@@ -78,10 +96,7 @@ public final class EdgeProducer implements AutoCloseable {
         }
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         settings.put(ProducerConfig.METADATA_MAX_IDLE_CONFIG, NEVER_IDLE_MILLIS);
-        // By default, the client discards its metadata as soon as no broker answers. Every record would then fail at
-        // once, even a publication of QoS 2 that must be retried until Kafka has it.
-        settings.put(CommonClientConfigs.METADATA_RECOVERY_STRATEGY_CONFIG, "none");
-        EdgeProducer opened = new EdgeProducer(settings, health);
+        EdgeProducer opened = new EdgeProducer(settings, timeout, health);
         try {
             for (String topic : topics) {
                 opened.awaitMetadata(topic);
@@ -111,10 +126,10 @@ public final class EdgeProducer implements AutoCloseable {
 
     /** Returns the number of partitions of a Kafka topic whose metadata the producer has already fetched. */
     public int partitionsOf(String topic) {
-        return producer.partitionsFor(topic).size();
+        return Objects.requireNonNull(partitionCounts.get(topic), topic);
     }
 
-    /** The callback for the outcome of one record. It is called once, on the producer's or the sender's thread. */
+    /** The callback for the outcome of one record. It is called once, on a thread of the producer or of the sender. */
     public interface Acknowledged {
         /**
          * Reports that Kafka has stored the record, or that the write has failed.
@@ -137,24 +152,119 @@ public final class EdgeProducer implements AutoCloseable {
      *
      * @return whether the record is {@linkplain LoneRecords lone}
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback says it all
     boolean append(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
         boolean isLone = loneRecords.begin();
-        try {
-            producer.send(record, (metadata, failure) -> {
-                loneRecords.end();
-                if (failure == null) {
-                    health.succeeded();
-                } else {
-                    health.failed(failure);
-                }
-                done.acknowledged(metadata != null && metadata.hasOffset() ? metadata.offset() : -1, failure);
-            });
-        } catch (KafkaException | IllegalStateException e) {
-            loneRecords.end();
-            done.acknowledged(-1, e);
+        Write write = new Write(record, done);
+        if (!waiting.isEmpty() || !write.offer()) {
+            write.hasWaited = true;
+            waiting.add(write);
         }
         return isLone;
+    }
+
+    /** A record on its way into the producer, and the callback for its outcome. */
+    private final class Write implements WaitingRecords.Write, Callback {
+        private final ProducerRecord<byte[], byte[]> record;
+        private final Acknowledged done;
+        private boolean hasWaited;
+
+        /** The thread that is in {@code send}. A callback on this thread means that the record was not accepted. */
+        private @Nullable Thread sender;
+
+        private @Nullable Exception refusal;
+
+        Write(ProducerRecord<byte[], byte[]> record, Acknowledged done) {
+            this.record = record;
+            this.done = done;
+        }
+
+        @Override
+        public int bytes() {
+            return RECORD_OVERHEAD + lengthOf(record.key()) + lengthOf(record.value());
+        }
+
+        private static int lengthOf(byte @Nullable [] bytes) {
+            return bytes == null ? 0 : bytes.length;
+        }
+
+        @Override
+        public boolean offer() {
+            refusal = null;
+            sender = Thread.currentThread();
+            try {
+                var _ = producer.send(record, this);
+                producerFailure.accepted();
+            } catch (KafkaException | IllegalStateException e) {
+                producerFailure.rejected(e, System.nanoTime());
+                refusal = e;
+            } finally {
+                sender = null;
+            }
+            Exception refused = refusal;
+            if (refused == null) {
+                return true;
+            }
+            if (mustWait(refused)) {
+                return false;
+            }
+            fail(refused);
+            return true;
+        }
+
+        private boolean mustWait(Exception refused) {
+            return switch (refused) {
+                // The records that have waited arrive all at once, and need time to pass through the buffer.
+                case BufferExhaustedException _ -> hasWaited;
+                case TimeoutException _ -> !isKnownToBeMissing();
+                // Only the wait for metadata reports this failure. Accepted records are retried after it too.
+                case AuthenticationException _ -> true;
+                default -> false;
+            };
+        }
+
+        /** Returns whether Kafka has answered without the record's partition. Waiting would block all later records. */
+        private boolean isKnownToBeMissing() {
+            try {
+                int count = producer.partitionsFor(record.topic()).size();
+                return record.partition() != null && record.partition() >= count;
+            } catch (TimeoutException e) {
+                // The cause is the error that Kafka has returned for the topic.
+                return e.getCause() != null;
+            } catch (KafkaException | IllegalStateException e) {
+                // The next offer reports this failure, if it lasts.
+                return false;
+            }
+        }
+
+        @Override
+        public void onCompletion(@Nullable RecordMetadata metadata, @Nullable Exception failure) {
+            if (failure == null) {
+                loneRecords.end();
+                health.succeeded();
+                done.acknowledged(metadata != null && metadata.hasOffset() ? metadata.offset() : -1, null);
+            } else if (Thread.currentThread().equals(sender)) {
+                refusal = failure;
+            } else {
+                fail(failure);
+            }
+        }
+
+        @Override
+        public void fail(Exception failure) {
+            loneRecords.end();
+            health.failed(failure);
+            done.acknowledged(-1, failure);
+        }
+    }
+
+    @Override
+    public Optional<String> dead() {
+        return producerFailure.fatal();
+    }
+
+    @Override
+    public List<String> notReady() {
+        return List.of();
     }
 
     /** Makes the producer send all batches now. Does not block. */
@@ -178,7 +288,7 @@ public final class EdgeProducer implements AutoCloseable {
         long end = System.nanoTime() + OPEN_TIMEOUT.toNanos();
         while (true) {
             try {
-                producer.partitionsFor(topic);
+                partitionCounts.put(topic, producer.partitionsFor(topic).size());
                 return;
             } catch (TimeoutException e) {
                 if (System.nanoTime() - end > 0) {
@@ -197,6 +307,8 @@ public final class EdgeProducer implements AutoCloseable {
     @Override
     public void close() {
         flusher.shutdown();
-        producer.close(Duration.ofSeconds(5));
+        producer.close(waiting.awaitEmpty(CLOSE_TIMEOUT));
+        // The closed producer refuses the records that still wait, and their callbacks should run before this returns.
+        waiting.awaitEmpty(CLOSE_TIMEOUT);
     }
 }

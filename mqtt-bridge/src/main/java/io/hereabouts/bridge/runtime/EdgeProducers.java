@@ -49,13 +49,15 @@ public record EdgeProducers(
                 .checkReadiness(() -> kafkaHealth.isDown()
                         ? Optional.of("Kafka does not answer: publications are refused")
                         : Optional.empty());
-        return new EdgeProducers(
+        var producers = new EdgeProducers(
                 lifecycle.own(EdgeProducer.open(
                         lingering(kafka), config.clientId("publications"), timeout, published, kafkaHealth)),
                 lifecycle.own(EdgeProducer.openWithoutTimeout(kafka, config.clientId("publications-qos-2"), published)),
                 lifecycle.own(
                         EdgeProducer.open(lingering(kafka), config.clientId("control"), timeout, control, kafkaHealth)),
                 kafkaHealth::isDown);
+        List.of(producers.publications, producers.qos2, producers.control).forEach(lifecycle.health()::watch);
+        return producers;
     }
 
     private static KafkaConnection lingering(KafkaConnection kafka) {

@@ -18,6 +18,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,29 @@ class EdgeProducerIT {
         }
 
         assertThat(stored()).containsOnlyOnce("before", "next", "after").endsWith("next", "after");
+    }
+
+    @Test
+    void shouldFailTheLivenessCheckAfterAFatalError() throws Exception {
+        String topic = KAFKA.prefix() + "refused";
+        try (Admin admin = Admin.create(DIRECT.base("test"))) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+        }
+        try (KafkaProxy proxy = KafkaProxy.before(KAFKA, (request, connection) -> connection.forward(request));
+                EdgeProducer producer = EdgeProducer.openWithoutTimeout(
+                        KafkaConnection.to(proxy.bootstrapServers()), "edge", List.of(topic))) {
+            proxy.rewrite(
+                    ProduceResponseData.class,
+                    answer -> answer.responses()
+                            .forEach(each -> each.partitionResponses()
+                                    .getFirst()
+                                    .setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code())));
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                producer.send(new ProducerRecord<>(topic, new byte[1]), (offset, failure) -> {});
+                return producer.dead().isPresent();
+            });
+        }
     }
 
     /** Sends a record. The future completes with true if Kafka acknowledged the record, and with false otherwise. */

@@ -74,6 +74,9 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
         // then drops packets.
         common.putIfAbsent(CommonClientConfigs.SEND_BUFFER_CONFIG, Selectable.USE_DEFAULT_BUFFER_SIZE);
         common.putIfAbsent(CommonClientConfigs.RECEIVE_BUFFER_CONFIG, Selectable.USE_DEFAULT_BUFFER_SIZE);
+        // If the old addresses of the brokers drop packets instead of refusing connections, a client would by default
+        // try them for five minutes before it asks the bootstrap servers for new ones.
+        common.putIfAbsent(CommonClientConfigs.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG, 30_000L);
         return common;
     }
 

@@ -11,11 +11,23 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A proxy in front of one Kafka broker, with which a test can delay, drop or answer each Produce request. Clients
@@ -38,6 +50,11 @@ public final class KafkaProxy implements AutoCloseable {
     private final int broker;
     private final Interceptor interceptor;
     private final ServerSocket server;
+    private final List<ServerSocket> brokerPorts = new CopyOnWriteArrayList<>();
+    private final AtomicInteger refusedBootstraps = new AtomicInteger();
+    private volatile ServerSocket advertised;
+    private final Map<ApiKeys, Consumer<ApiMessage>> rewrites = new ConcurrentHashMap<>();
+    private volatile boolean isDown;
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "kafka-proxy");
@@ -49,13 +66,14 @@ public final class KafkaProxy implements AutoCloseable {
         this.broker = broker;
         this.interceptor = interceptor;
         this.server = new ServerSocket(0, 50, InetAddress.getByName(HOST));
+        this.advertised = server;
     }
 
     /** Starts a proxy on a free port of localhost, in front of a Kafka cluster that has a single broker. */
     public static KafkaProxy before(TestKafka kafka, Interceptor interceptor) throws IOException {
         int broker = URI.create("kafka://" + kafka.bootstrapServers()).getPort();
         KafkaProxy proxy = new KafkaProxy(broker, interceptor);
-        proxy.threads.execute(proxy::accept);
+        proxy.threads.execute(() -> proxy.accept(proxy.server));
         return proxy;
     }
 
@@ -75,11 +93,76 @@ public final class KafkaProxy implements AutoCloseable {
         }
     }
 
-    private void accept() {
-        while (!server.isClosed()) {
+    /**
+     * Gives the broker a new port, and closes all connections. Only the {@link #bootstrapServers} tell clients the new
+     * port. Earlier ports close each connection; they stay bound, so that no other program gets them.
+     */
+    public void moveBroker() throws IOException {
+        ServerSocket port = new ServerSocket(0, 50, InetAddress.getByName(HOST));
+        brokerPorts.add(port);
+        advertised = port;
+        threads.execute(() -> accept(port));
+        disconnect();
+    }
+
+    /** Changes all further responses of one kind, to imitate another implementation of Kafka's protocol. */
+    public <T extends ApiMessage> void rewrite(Class<T> response, Consumer<T> change) {
+        ApiKeys api = Stream.of(ApiKeys.values())
+                .filter(key -> response.getSimpleName().equals(key.name + "ResponseData"))
+                .findAny()
+                .orElseThrow();
+        rewrites.put(api, message -> change.accept(response.cast(message)));
+    }
+
+    /** Tells the clients that connect from now on that the broker does not know these requests. */
+    public void hide(ApiKeys... apis) {
+        rewrite(
+                ApiVersionsResponseData.class,
+                versions -> Stream.of(apis)
+                        .forEach(api ->
+                                versions.apiKeys().remove(versions.apiKeys().find(api.id))));
+    }
+
+    private byte[] rewritten(byte[] request, byte[] response) {
+        if (rewrites.isEmpty()) {
+            return response;
+        }
+        RequestHeader header = RequestHeader.parse(ByteBuffer.wrap(request));
+        Consumer<ApiMessage> change = rewrites.get(header.apiKey());
+        if (change == null) {
+            return response;
+        }
+        ApiMessage message = AbstractResponse.parseResponse(ByteBuffer.wrap(response), header)
+                .data();
+        change.accept(message);
+        ResponseHeader answer = header.toResponseHeader();
+        return Utils.toArray(
+                RequestUtils.serialize(answer.data(), answer.headerVersion(), message, header.apiVersion()));
+    }
+
+    /** Begins or ends an outage, during which all ports close each connection. */
+    public void down(boolean now) throws IOException {
+        isDown = now;
+        if (now) {
+            disconnect();
+        }
+    }
+
+    /** Returns the number of connections to the {@link #bootstrapServers} during outages. */
+    public int refusedBootstraps() {
+        return refusedBootstraps.get();
+    }
+
+    private void accept(ServerSocket port) {
+        while (!port.isClosed()) {
             try {
-                Socket client = server.accept();
+                Socket client = port.accept();
                 clients.add(client);
+                if (isDown || !(port.equals(server) || port.equals(advertised))) {
+                    client.close();
+                    refusedBootstraps.addAndGet(port.equals(server) ? 1 : 0);
+                    continue;
+                }
                 threads.execute(new Connection(client, new Socket(HOST, broker))::serve);
             } catch (IOException e) {
                 // The proxy was closed, which ends the loop, or the broker refused the connection.
@@ -136,7 +219,7 @@ public final class KafkaProxy implements AutoCloseable {
         /** Sends the request to the broker, and returns the response without passing it to the client. */
         public byte[] askBroker(byte[] request) throws IOException {
             write(upstream, request);
-            return withProxyPort(read(upstream));
+            return withProxyPort(rewritten(request, read(upstream)));
         }
 
         public void respond(byte[] response) throws IOException {
@@ -166,7 +249,7 @@ public final class KafkaProxy implements AutoCloseable {
         for (int i = 0; i + host.length + Integer.BYTES <= response.length; i++) {
             if (ByteBuffer.wrap(response, i, host.length).equals(ByteBuffer.wrap(host))
                     && bytes.getInt(i + host.length) == broker) {
-                bytes.putInt(i + host.length, server.getLocalPort());
+                bytes.putInt(i + host.length, advertised.getLocalPort());
             }
         }
         return response;
@@ -175,6 +258,9 @@ public final class KafkaProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         server.close();
+        for (ServerSocket port : brokerPorts) {
+            port.close();
+        }
         disconnect();
         threads.shutdownNow();
     }
