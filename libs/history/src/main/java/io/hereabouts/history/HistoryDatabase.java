@@ -31,6 +31,7 @@ public final class HistoryDatabase implements AutoCloseable {
     public static final int QUERY_CONNECTIONS = 6;
 
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
+    private static final String READ_ONLY_TRANSACTION = "25006";
     private static final Duration MIGRATION_WAIT = Duration.ofSeconds(20);
 
     interface Query<T> {
@@ -139,6 +140,10 @@ public final class HistoryDatabase implements AutoCloseable {
                 throw e;
             }
         } catch (SQLException e) {
+            if (READ_ONLY_TRANSACTION.equals(e.getSQLState())) {
+                // After a failover, the pool may be connected to a standby. New connections look the host up again.
+                pool.getHikariPoolMXBean().softEvictConnections();
+            }
             throw failure(reasonOf(e), e);
         }
     }

@@ -2,6 +2,7 @@ package io.hereabouts.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
@@ -55,6 +56,17 @@ class PostgisHistoryIT extends HistoryContract {
     @Override
     Select bytesOnDisk() {
         return new Select("sum(pg_total_relation_size(relid))", "pg_stat_user_tables");
+    }
+
+    @Test
+    void shouldReplaceConnectionsThatLeadToAStandby() throws Exception {
+        // The pool gives a thread the connection that it has used last.
+        database.write(sql -> sql.update("SET default_transaction_read_only = on"));
+
+        assertThatThrownBy(() -> database.write(sql -> sql.update("CREATE TABLE written ()")))
+                .isInstanceOf(HistoryException.class);
+
+        database.write(sql -> sql.update("CREATE TABLE written ()"));
     }
 
     @Test

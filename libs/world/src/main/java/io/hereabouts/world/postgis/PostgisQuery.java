@@ -33,7 +33,6 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
         implements WorldFile {
 
     private static final int FETCH = 1000;
-    private static final String READ_ONLY = "25006";
 
     public PostgisQuery {
         sql = sql.strip().replaceFirst("[;\\s]+$", "");
@@ -126,7 +125,7 @@ public record PostgisQuery(PostgisConnection database, String sql, String geomet
      * if the database is unavailable, and otherwise an exception that reports a failed query.
      */
     static IOException explained(SQLException e) {
-        if (READ_ONLY.equals(e.getSQLState())) {
+        if (SqlState.isReadOnly(e)) {
             return new IOException("the query failed because it must be read-only: " + e.getMessage(), e);
         }
         return switch (SqlState.of(e)) {

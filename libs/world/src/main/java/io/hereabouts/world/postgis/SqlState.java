@@ -37,6 +37,11 @@ enum SqlState {
     private static final Set<String> UNABLE =
             Set.of("08001", "08004", "53300", "53200", "53100", "25006", "28P01", "28000", "3D000");
 
+    /** Returns whether the failure is a read_only_sql_transaction, with which a standby refuses a write. */
+    static boolean isReadOnly(SQLException e) {
+        return "25006".equals(e.getSQLState());
+    }
+
     static SqlState of(SQLException e) {
         String state = e.getSQLState() == null ? "" : e.getSQLState();
         if (e instanceof SQLTransientConnectionException) {

@@ -198,6 +198,10 @@ final class Transactions implements AutoCloseable {
                 return result;
             } catch (SQLException | UnresolvableException | RuntimeException e) {
                 rollBack(connection, e);
+                if (mode == Mode.WRITE && e instanceof SQLException sql && SqlState.isReadOnly(sql)) {
+                    // After a failover, the pool may be connected to a standby. New connections look the host up again.
+                    pool.getHikariPoolMXBean().softEvictConnections();
+                }
                 throw e;
             }
         }
