@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,11 @@ public final class RegistryClient {
      */
     public Optional<JsonNode> schema(int id) throws ConnectorException, InterruptedException {
         return find("/schemas/ids/" + id);
+    }
+
+    /** Returns the entry for the GUID of a schema, as {@link #schema(int)} does for an id. */
+    public Optional<JsonNode> schema(UUID guid) throws ConnectorException, InterruptedException {
+        return find("/schemas/guids/" + guid);
     }
 
     /**

@@ -94,7 +94,7 @@ final class SourceRecords {
             properties.add(ReplayedProperty.mark(names));
         }
         try {
-            RecordMapper.Result result = mapper.map(record, decoder.json(record.value()), properties);
+            RecordMapper.Result result = mapper.map(record, decoder.json(record.value(), record.headers()), properties);
             BadLineException problem = result.problem();
             if (problem != null && mapper.needsZone(record.partition())) {
                 // All records would become dead letters, so they wait for a better mapping.
