@@ -2,6 +2,7 @@ package io.hereabouts.connectors.sink;
 
 import io.hereabouts.runtime.kafka.OrderedProducer;
 import io.hereabouts.runtime.ops.Causes;
+import io.hereabouts.runtime.ops.DaemonThreads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,6 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -18,14 +23,21 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the records of a sink in order, and gives a record the present time if Kafka refuses its timestamp.
  *
  * <p>Kafka refuses a whole batch, and a plain producer would let the next batch overtake it. An {@link OrderedProducer}
- * stops instead, and a new one sends all unanswered records again. Call {@link #send} only on the executor's thread.
+ * stops instead, and a new one sends all unanswered records again.
+ *
+ * <p>The producer is also replaced if the Kafka topic is recreated with fewer partitions, because it would retry the
+ * records of a vanished partition forever. Call {@link #send} only on the executor's thread.
  */
 final class SinkProducer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SinkProducer.class);
 
     /** If all unanswered records are younger than this, Kafka has refused them for another reason than their age. */
     private static final Duration MIN_REFUSED_AGE = Duration.ofMinutes(1);
@@ -37,7 +49,11 @@ final class SinkProducer {
     /** The writes that Kafka has not answered, in the order of their messages. */
     private final Set<Write> pending = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    private volatile OrderedProducer producer;
+    /** Checks the partitions also while no message arrives, as none does when too many are unacknowledged. */
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("hereabouts-sink-partitions"));
+
+    private volatile TopicProducer producer;
 
     /** Guarded by this object's monitor. */
     private boolean closing;
@@ -46,16 +62,49 @@ final class SinkProducer {
         this.settings = settings;
         this.target = target;
         this.executor = executor;
-        this.producer = open(settings);
+        this.producer = new TopicProducer(settings, target.name());
+        var _ = timer.scheduleWithFixedDelay(
+                () -> {
+                    if (!pending.isEmpty()) {
+                        producer.stopIfShrunk();
+                    }
+                },
+                1,
+                1,
+                TimeUnit.SECONDS);
     }
 
-    private static OrderedProducer open(Map<String, Object> settings) {
-        return new OrderedProducer(settings) {
-            @Override
-            protected boolean maySkip(Exception failure) {
-                return failure instanceof RecordTooLargeException;
+    /** A producer for one Kafka topic, which skips records that are too large. */
+    private static final class TopicProducer extends OrderedProducer {
+        private final String topic;
+        private final AtomicInteger mostPartitions = new AtomicInteger();
+        private volatile boolean hasShrunk;
+
+        TopicProducer(Map<String, Object> settings, String topic) {
+            super(settings);
+            this.topic = topic;
+        }
+
+        @Override
+        protected boolean maySkip(Exception failure) {
+            return failure instanceof RecordTooLargeException;
+        }
+
+        /** Fails all records if the Kafka topic has lost partitions. Blocks while the Kafka topic is unknown. */
+        void stopIfShrunk() {
+            try {
+                int most = mostPartitions.get();
+                int partitions = partitionsFor(topic).size();
+                mostPartitions.accumulateAndGet(partitions, Math::max);
+                if (partitions < most && !hasShrunk) {
+                    LOG.warn("Kafka topic {} was recreated with {} instead of {} partitions", topic, partitions, most);
+                    hasShrunk = true;
+                    close(Duration.ZERO);
+                }
+            } catch (KafkaException | IllegalStateException e) {
+                LOG.debug("Cannot count the partitions of Kafka topic {}; a write reports the cause", topic, e);
             }
-        };
+        }
     }
 
     /** Sends a record that has a timestamp. The callback runs once, on any thread. */
@@ -66,7 +115,9 @@ final class SinkProducer {
     }
 
     private void send(Write write) {
-        OrderedProducer used = producer;
+        TopicProducer used = producer;
+        // Otherwise this record would overtake those with its key that wait for a vanished partition.
+        used.stopIfShrunk();
         try {
             var _ = used.send(write.record, (metadata, error) -> {
                 if (error == null || error instanceof RecordTooLargeException) {
@@ -86,9 +137,9 @@ final class SinkProducer {
         }
     }
 
-    /** Sends the pending records again if a newer timestamp can help, and otherwise reports the error of a write. */
+    /** Sends the pending records again if new partitions or timestamps can help, and otherwise reports the error. */
     @SuppressWarnings("ReferenceEquality") // the same producer
-    private void recover(OrderedProducer failed, Write write, Exception error) {
+    private void recover(TopicProducer failed, Write write, Exception error) {
         if (failed != producer || !pending.contains(write)) {
             return;
         }
@@ -97,7 +148,10 @@ final class SinkProducer {
         List<Write> writes = List.copyOf(pending);
         Write oldest = Collections.min(writes, Comparator.comparingLong(each -> each.record.timestamp()));
         long now = System.currentTimeMillis();
-        if (now - oldest.record.timestamp() < MIN_REFUSED_AGE.toMillis() || !mayBeAboutTimestamp(error)) {
+        boolean isTooOld = !failed.hasShrunk
+                && now - oldest.record.timestamp() >= MIN_REFUSED_AGE.toMillis()
+                && mayBeAboutTimestamp(error);
+        if (!isTooOld && !failed.hasShrunk) {
             writes.forEach(each -> complete(each, null, error));
             return;
         }
@@ -107,7 +161,9 @@ final class SinkProducer {
             writes.forEach(each -> complete(each, null, e));
             return;
         }
-        target.refused(oldest.record.timestamp(), now, error);
+        if (isTooOld) {
+            target.refused(oldest.record.timestamp(), now, error);
+        }
         for (Write each : writes) {
             if (!target.accepts(each.record.timestamp(), now)) {
                 each.restamp(now);
@@ -120,7 +176,7 @@ final class SinkProducer {
         if (closing) {
             throw new KafkaException("The sink is closing");
         }
-        producer = open(settings);
+        producer = new TopicProducer(settings, target.name());
     }
 
     /**
@@ -138,6 +194,7 @@ final class SinkProducer {
         synchronized (this) {
             closing = true;
         }
+        timer.shutdownNow();
         producer.close(timeout);
     }
 
