@@ -196,6 +196,9 @@ affinity: {}
 priorityClassName: ""
 # An existing ServiceAccount. The pods do not use the Kubernetes API, so its token is not mounted.
 serviceAccountName: ""
+# A volume with further jars for all pods, such as the IAM login of Amazon MSK. It must exist before the install. An
+# example is {persistentVolumeClaim: {claimName: plugins}}, with the access mode ReadOnlyMany.
+pluginsVolume: {}
 # 10001 is the user and the group of the image.
 podSecurityContext:
   runAsNonRoot: true

@@ -222,6 +222,11 @@ spec:
           mountPath: /etc/hereabouts/passwords
           readOnly: true
         {{- end }}
+        {{- if .Values.pluginsVolume }}
+        - name: plugins
+          mountPath: /opt/hereabouts/plugins
+          readOnly: true
+        {{- end }}
         {{- if $own.mapping }}
         - name: mapping
           mountPath: /etc/hereabouts/mapping
@@ -244,6 +249,10 @@ spec:
     - name: mapping
       configMap:
         name: {{ include "hereabouts.fullname" . }}-{{ .suffix }}
+    {{- end }}
+    {{- with .Values.pluginsVolume }}
+    - name: plugins
+      {{- toYaml . | nindent 6 }}
     {{- end }}
     {{- with $passwords }}
     - name: passwords

@@ -61,15 +61,17 @@ public record KafkaDiagnosis(int usableBrokers, List<String> problems) {
             }
             return new KafkaDiagnosis(0, problems);
         } catch (KafkaException | IllegalArgumentException e) {
-            return failed("a Kafka client setting is invalid: "
-                    + Causes.rootOf(e).getMessage() + "; correct kafka.settings or kafka.settings-file");
+            return failed(MissingClasses.in(kafka.settings())
+                    .orElse("a Kafka client setting is invalid: "
+                            + Causes.rootOf(e).getMessage() + "; correct kafka.settings or kafka.settings-file"));
         }
     }
 
     /** Returns the remedy for a Kafka user who lacks an ACL. */
     public static String aclAdvice(TopicCatalogue topics) {
         return "give the Kafka user ACLs for the topics, groups and transactional ids with the prefix '"
-                + topics.prefix() + "'; 'hereabouts topics plan' prints them";
+                + topics.prefix()
+                + "'; 'hereabouts topics plan' prints them (with --strimzi if a User Operator deletes other ACLs)";
     }
 
     private static KafkaDiagnosis failed(String problem) {

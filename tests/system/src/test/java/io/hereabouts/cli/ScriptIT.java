@@ -157,6 +157,27 @@ class ScriptIT {
         assertThat(output).containsPattern("/lib/Z.jar:[^:]+/lib/a.jar:[^:]+/lib/b.jar$");
     }
 
+    @Test
+    void shouldAppendThePluginsExceptInTheTrainingRun() throws IOException {
+        Files.createFile(home.resolve("lib/z.jar"));
+        Files.createFile(Files.createDirectory(home.resolve("plugins")).resolve("a.jar"));
+        String java = "echo 'openjdk version \"25\"' \"$CLASSPATH\"";
+
+        assertThat(runWithJava("edge", java).output()).containsPattern("/lib/z.jar:[^:]+/plugins/a.jar$");
+        assertThat(runWithJava("--archive-classes", java).output())
+                .contains("/lib/z.jar")
+                .doesNotContain("a.jar");
+    }
+
+    @Test
+    void shouldRefuseADirectoryOfPluginsThatDoesNotExist() {
+        Command.Result result = Command.run(
+                List.of("bash", home + "/bin/hereabouts", "edge"),
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "HEREABOUTS_PLUGINS", home + "/typo"));
+
+        assertThat(result.output()).contains("HEREABOUTS_PLUGINS is", "expected one readable directory");
+    }
+
     @ParameterizedTest
     @CsvSource({"2, true", "16, false"})
     void shouldTuneTheCompilerOnlyOnFewCores(int cores, boolean isTuned) {

@@ -59,6 +59,7 @@ class SettingNamesTest {
                 "HEREABOUTS_MQTT_USERNAME",
                 "HEREABOUTS_MQTT_PASSWORD",
                 "HEREABOUTS_JAVA_OPTS",
+                "HEREABOUTS_PLUGINS",
                 "HEREABOUTS_LOG",
                 "HEREABOUTS_LOG_CONNECTIONS",
                 "HEREABOUTS_DEBUG",
