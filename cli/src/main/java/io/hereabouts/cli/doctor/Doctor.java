@@ -17,6 +17,7 @@ import io.hereabouts.edgeapi.EdgeSummary;
 import io.hereabouts.edgeapi.Edges;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.http.HttpStatusException;
+import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.KafkaDisks;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -24,6 +25,7 @@ import io.hereabouts.runtime.mqtt.MqttFailures;
 import io.hereabouts.runtime.ops.Causes;
 import io.hereabouts.runtime.release.ReleasesLog;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.world.postgis.PostgisStatus;
 import io.hereabouts.world.postgis.PostgisWorld;
@@ -63,6 +65,9 @@ final class Doctor {
     /** The check of the Kafka topics replaces this wiring by one with their partitions and retention. */
     private Wiring wiring;
 
+    /** The Kafka topics of the current generation, once the check of the Kafka topics has read it. */
+    private Optional<TopicCatalogue> routed = Optional.empty();
+
     private Optional<PhysicalEntity> entity = Optional.empty();
     private List<EdgeClient> leased = List.of();
     private Optional<ReleasesLog> releases = Optional.empty();
@@ -75,6 +80,8 @@ final class Doctor {
     List<Check> examine() throws InterruptedException {
         boolean kafka = check("kafka", this::kafka);
         check("topics", this::topics, "kafka");
+        ServiceCheck.run(wiring.kafka().bootstrapServers(), routed.orElse(wiring.topics()))
+                .ifPresent(checks::add);
         if (check(ReleasesCheck.NAME, this::releases, "topics")) {
             SchemasCheck.run(releases.orElseThrow(), wiring.kafka(), wiring.topics())
                     .ifPresent(checks::add);
@@ -165,8 +172,10 @@ final class Doctor {
         wiring = wiring.with(ExistingTopics.read(wiring.kafka(), wiring.settings()));
         List<String> warnings = new ArrayList<>();
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics(), warnings::add)) {
+            routed = Optional.of(admin.currentCatalogue());
             List<TopicSpec> installed = admin.installed();
-            List<String> problems = admin.check(installed);
+            List<String> problems = new ArrayList<>(admin.check(installed));
+            problems.addAll(Changelogs.unavailable(wiring.kafka(), routed.orElseThrow()));
             if (!problems.isEmpty()) {
                 throw new FailedException(String.join("; ", problems));
             }
@@ -194,13 +203,7 @@ final class Doctor {
         try (KafkaDisks disks =
                 KafkaDisks.watch(wiring.kafka(), "hereabouts-doctor-disks", wiring.topics(), line -> {})) {
             disks.full().ifPresent(problem -> checks.add(new Check("disk", Check.State.FAILED, problem, 0)));
-            if (disks.isDenied()) {
-                checks.add(new Check(
-                        "disk",
-                        Check.State.HINT,
-                        "publishers can fill Kafka's disks; allow Describe on the cluster",
-                        0));
-            }
+            disks.unwatched().ifPresent(problem -> checks.add(new Check("disk", Check.State.HINT, problem, 0)));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * The check {@code transactions} of {@code doctor}. It never reports a success, because the Kafka user may be unable to
@@ -28,6 +29,8 @@ final class TransactionsCheck {
     static Optional<Check> run(KafkaConnection kafka, TopicCatalogue topics) throws InterruptedException {
         long begin = System.nanoTime();
         try (var inspector = new TransactionInspector(kafka, "hereabouts-doctor", topics)) {
+            // Without an open transaction, the search below would not show that Kafka lacks this request.
+            var _ = inspector.exists(topics.prefix() + "world");
             List<PartitionProducer> hanging = inspector.hanging();
             if (hanging.isEmpty()) {
                 return Optional.empty();
@@ -39,6 +42,13 @@ final class TransactionsCheck {
                             .collect(Collectors.joining("; "));
             return Optional.of(new Check(NAME, Check.State.FAILED, detail, (System.nanoTime() - begin) / 1_000_000));
         } catch (ExecutionException | KafkaException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                return Optional.of(new Check(
+                        NAME,
+                        Check.State.HINT,
+                        "this Kafka does not describe its transactions, so Hereabouts cannot detect one that hangs",
+                        0));
+            }
             return Optional.of(Check.skipped(NAME, "cannot look for hanging transactions: " + Causes.rootOf(e)));
         }
     }

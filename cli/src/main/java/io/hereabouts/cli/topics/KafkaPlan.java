@@ -108,7 +108,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         sinks.forEach(
                 name -> acls.add(Acl.topic(name, "A sink writes this topic.", "Write", "Describe", "DescribeConfigs")));
         sources.forEach(name -> acls.add(Acl.topic(name, "A source reads this topic.", "Read", "Describe")));
-        return new KafkaPlan(topics(catalogue, catalogue.fixed(), deliveries), principal, acls);
+        return new KafkaPlan(topics(catalogue, catalogue.fixed(), catalogue.changelogs(), deliveries), principal, acls);
     }
 
     /** Returns what a partition expansion needs in addition to the plan of the installation. */
@@ -118,7 +118,7 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
         List<Acl> acls = List.of(
                 Acl.topic(
                         current.publications(),
-                        "The expansion sets max.message.bytes=0 on this topic. A resolver deletes it once it is empty.",
+                        "The expansion sets max.message.bytes=1 on this topic. A resolver deletes it once it is empty.",
                         "AlterConfigs",
                         "Delete"),
                 Acl.topic(current.filters(), deletes, "Delete"),
@@ -127,11 +127,13 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                 Acl.topic(next.filters(), aborts, "Delete"),
                 Acl.topic(next.trackerChangelog().name(), aborts, "Delete"),
                 Acl.prefixed("group", current.prefix(), "The expansion deletes the old consumer groups.", "Delete"));
-        return new KafkaPlan(topics(next, next.ofGeneration(), List.of()), principal, acls);
+        return new KafkaPlan(
+                topics(next, next.ofGeneration(), List.of(next.trackerChangelog()), List.of()), principal, acls);
     }
 
-    private static List<Topic> topics(TopicCatalogue catalogue, List<TopicSpec> shared, List<TopicSpec> deliveries) {
-        return Stream.of(shared, List.of(catalogue.trackerChangelog()), deliveries)
+    private static List<Topic> topics(
+            TopicCatalogue catalogue, List<TopicSpec> shared, List<TopicSpec> changelogs, List<TopicSpec> deliveries) {
+        return Stream.of(shared, changelogs, deliveries)
                 .flatMap(List::stream)
                 .map(topic -> new Topic(
                         topic.name(),

@@ -6,6 +6,7 @@ import io.hereabouts.cli.common.KafkaDiagnosis;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.ExistingTopics;
+import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.Durability;
 import io.hereabouts.runtime.kafka.DurableTopics;
 import io.hereabouts.runtime.kafka.TopicAdmin;
@@ -81,13 +82,13 @@ public final class TopicsCommand {
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics, warnings::add)) {
                 TopicCatalogue current = admin.currentCatalogue();
                 List<TopicSpec> further = new ArrayList<>(edges.deliveries(current));
-                further.add(current.trackerChangelog());
+                further.addAll(current.changelogs());
                 List<String> created = create(admin, current.fixed());
                 List<TopicSpec> existing = without(created, admin.installed());
                 admin.applyRetention(existing, settings.topics().retention().isPresent());
                 DurableTopics.apply(Settings.kafka(settings), topics, warnings::add);
                 List<String> errors = admin.check(existing);
-                // The changelog must not be created with a number of partitions that the check has found wrong.
+                // The changelogs must not be created with a number of partitions that the check has found wrong.
                 if (errors.isEmpty()) {
                     create(admin, further);
                     releases.announce();
@@ -136,7 +137,9 @@ public final class TopicsCommand {
             List<String> warnings = new ArrayList<>();
             try (TopicAdmin admin = new TopicAdmin(Settings.kafka(settings), topics, warnings::add)) {
                 Durability.warnings(Settings.kafka(settings), topics).forEach(findings::warn);
-                return report(admin.check(admin.installed()), warnings, findings);
+                List<String> errors = new ArrayList<>(admin.check(admin.installed()));
+                errors.addAll(Changelogs.unavailable(Settings.kafka(settings), admin.currentCatalogue()));
+                return report(errors, warnings, findings);
             } catch (ExecutionException | TimeoutException e) {
                 throw explained(e, topics);
             }

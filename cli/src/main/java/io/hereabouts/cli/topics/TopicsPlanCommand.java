@@ -5,6 +5,7 @@ import io.hereabouts.cli.common.Findings;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
+import io.hereabouts.cli.topics.KafkaPlan.Acl;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.settings.Settings;
@@ -12,6 +13,7 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -61,6 +63,12 @@ final class TopicsPlanCommand implements Callable<Integer> {
             description = "print only what 'topics expand --partitions N' needs in addition")
     private @Nullable Integer partitions;
 
+    @Option(
+            names = "--strimzi",
+            paramLabel = "CLUSTER",
+            description = "print all ACLs as a KafkaUser for this Kafka resource of Strimzi, instead of the script")
+    private @Nullable String strimzi;
+
     @Mixin
     private Findings findings;
 
@@ -75,7 +83,22 @@ final class TopicsPlanCommand implements Callable<Integer> {
             throw new InputException(
                     "--principal is '" + principal + "', expected a type and a name, as in User:alice");
         }
-        KafkaPlan plan = partitions == null ? installation(settings, topics) : expansion(settings, topics, partitions);
+        if (strimzi != null) {
+            if (findings.isJson()) {
+                throw new InputException("--strimzi cannot be combined with --json");
+            }
+            // The resource replaces all ACLs of the user, so an expansion needs those of the installation too.
+            List<Acl> acls = new ArrayList<>(KafkaPlan.ofInstallation(topics, List.of(), principal, sinks, sources)
+                    .acls());
+            if (partitions != null) {
+                acls.addAll(expansion(settings, partitions).acls());
+            }
+            return findings.report(acls, StrimziUser.yaml(strimzi, principal, acls), true);
+        }
+        if (partitions != null && !(edges.deliveries(topics).isEmpty() && sinks.isEmpty() && sources.isEmpty())) {
+            throw new InputException("--expand-to cannot be combined with --edge, --sink or --source");
+        }
+        KafkaPlan plan = partitions == null ? installation(settings, topics) : expansion(settings, partitions);
         return findings.report(plan, plan.script(), true);
     }
 
@@ -110,10 +133,7 @@ final class TopicsPlanCommand implements Callable<Integer> {
                 topics.prefix(), topics.partitions(), TopicCatalogue.DEFAULT_REPLICATION, topics.retention());
     }
 
-    private KafkaPlan expansion(StackSettings settings, TopicCatalogue configured, int count) throws Exception {
-        if (!edges.deliveries(configured).isEmpty() || !sinks.isEmpty() || !sources.isEmpty()) {
-            throw new InputException("--expand-to cannot be combined with --edge, --sink or --source");
-        }
+    private KafkaPlan expansion(StackSettings settings, int count) throws Exception {
         TopicCatalogue topics = WorldAccess.topics(settings);
         Generations now = GenerationsTopic.read(Settings.kafka(settings), topics, READ_TIMEOUT);
         if (count <= now.current().partitions()) {

@@ -69,6 +69,14 @@ public record TopicCatalogue(
     /** The name of the trackers' state store, from which Kafka Streams derives the name of its changelog. */
     public static final String TRACKER_STORE = "entities";
 
+    /** The name of the state store with the results of aggregates. */
+    public static final String AGGREGATOR_STORE = "results";
+
+    /**
+     * The {@code max.message.bytes} that makes a Kafka topic refuse all writes. Redpanda does not allow the value 0.
+     */
+    public static final String CLOSED_BYTES = "1";
+
     private static final Pattern PREFIX = Pattern.compile("[a-zA-Z0-9._-]*");
 
     /**
@@ -354,7 +362,7 @@ public record TopicCatalogue(
 
     /**
      * Returns the Kafka topics that must exist before any service starts, in the order in which commands list them. The
-     * topics for deliveries and the trackers' changelog are not included, because the process that needs one of these
+     * topics for deliveries and the {@link #changelogs} are not included, because the process that needs one of these
      * creates it if it is missing.
      */
     public List<TopicSpec> fixed() {
@@ -455,11 +463,28 @@ public record TopicCatalogue(
                                 "67108864"))));
     }
 
+    /**
+     * Returns the internal topics of all Kafka Streams topologies in this generation. {@code InternalTopicsTest} derives
+     * this list from the topologies.
+     */
+    public List<TopicSpec> changelogs() {
+        return List.of(trackerChangelog(), aggregatorChangelog());
+    }
+
+    /** Returns the specification of the changelog of the results of aggregates, which all generations share. */
+    public TopicSpec aggregatorChangelog() {
+        return changelog(aggregatorGroup(), AGGREGATOR_STORE, entityPartitions);
+    }
+
     /** Returns the specification of the changelog of the trackers' state store in this generation. */
     public TopicSpec trackerChangelog() {
+        return changelog(trackerGroup(), TRACKER_STORE, partitions());
+    }
+
+    private static TopicSpec changelog(String application, String store, int partitions) {
         return new TopicSpec(
-                trackerGroup() + "-" + TRACKER_STORE + "-changelog",
-                partitions(),
+                application + "-" + store + "-changelog",
+                partitions,
                 Map.of(
                         TopicConfig.CLEANUP_POLICY_CONFIG,
                         TopicConfig.CLEANUP_POLICY_COMPACT,

@@ -12,6 +12,7 @@ import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.cluster.lease.EdgesLog;
 import io.hereabouts.cluster.lease.RemovalPhase;
 import io.hereabouts.model.interest.EdgeId;
+import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
@@ -56,8 +57,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RestrictedKafkaIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final String RULES =
-            "collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#', max-speed: off}}";
+    private static final String RULES = """
+            collections: {zones: {geofences: {stages: [{categories: [zone]}]}, topic: 'fleet/#', max-speed: off}}
+            aggregates: {vans: {collection: zones}}
+            """;
 
     private final Started started = new Started();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -119,7 +122,7 @@ class RestrictedKafkaIT {
                 .containsPattern("warning: hereabouts.deliveries.idle, hereabouts.deliveries.one: segment.bytes is")
                 .doesNotContain("not checked");
         assertThat(succeed("doctor -p " + stack.mqttPort()))
-                .containsPattern("ok +topics +20 exist")
+                .containsPattern("ok +topics +21 exist")
                 .doesNotContain("allow Describe on the cluster");
     }
 
@@ -186,8 +189,20 @@ class RestrictedKafkaIT {
                             .asString()
                             .contains("\"enter\""));
 
+            try (MqttTestClient counter = MqttTestClient.connected(stack.mqttPort(), "counter")) {
+                counter.subscribe("$hereabouts/aggregates/#", MqttQos.AT_LEAST_ONCE);
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(counter.payloads()).isNotEmpty());
+            }
+            assertThat(Changelogs.isUsed(
+                            stack.wiring().kafka(),
+                            stack.wiring().topics().aggregatorChangelog().name()))
+                    .isTrue();
+
             assertThat(run(kafka.asUser(), "topics expand --partitions 3").err())
                     .contains("not authorized", "hereabouts.publications", "topics plan --expand-to");
+            assertThat(succeed("topics plan --expand-to 3 --strimzi kafka --sink out"))
+                    .contains("type: transactionalId", "name: 'out'", "operations: [AlterConfigs, Delete]");
             kafka.runScript(succeed("topics plan --expand-to 3"));
             succeed("topics expand --partitions 3 --timeout 60");
 

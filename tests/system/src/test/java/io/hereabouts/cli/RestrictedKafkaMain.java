@@ -57,6 +57,9 @@ public final class RestrictedKafkaMain {
         }
 
         private static void validate(String topic, Map<String, String> settings) {
+            if ("0".equals(settings.get("max.message.bytes"))) {
+                throw new PolicyViolationException("max.message.bytes must be positive, as on Redpanda");
+            }
             if (!topic.startsWith("__")) {
                 settings.forEach(Policy::validate);
             }

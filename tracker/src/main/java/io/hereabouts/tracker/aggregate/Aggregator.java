@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.aggregate;
 
+import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.ops.HealthCheck;
@@ -110,11 +111,10 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
     }
 
     private void start() throws InterruptedException, ExecutionException {
-        String changelog = topics.aggregatorGroup() + "-" + ResultProcessor.RESULTS + "-changelog";
+        TopicSpec changelog = topics.aggregatorChangelog();
         int partitions;
         try (TopicAdmin admin = new TopicAdmin(kafka, topics)) {
-            hasNoStoredResults = aggregates.get().resolved().isEmpty()
-                    && admin.partitionsOf(changelog).isEmpty();
+            hasNoStoredResults = aggregates.get().resolved().isEmpty() && !Changelogs.isUsed(kafka, changelog.name());
             if (hasNoStoredResults) {
                 problem = null;
                 return;
@@ -123,8 +123,7 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
                     .orElseThrow(() -> new IllegalStateException("Kafka topic " + topics.contributions()
                             + " is missing; create it with 'hereabouts topics init'"));
             // Kafka Streams would create the changelog too, but gives up if a topic policy refuses its tuning.
-            var _ = admin.create(List.of(new TopicSpec(
-                    changelog, partitions, topics.trackerChangelog().settings())));
+            var _ = admin.create(List.of(new TopicSpec(changelog.name(), partitions, changelog.settings())));
         }
         // The contributions are on disk, because their number is that of the entities times their places.
         streams = new KafkaStreams(

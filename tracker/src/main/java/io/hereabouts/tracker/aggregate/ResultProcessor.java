@@ -2,6 +2,7 @@ package io.hereabouts.tracker.aggregate;
 
 import io.hereabouts.schemas.avro.Contribution;
 import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.ReplayId;
 import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.ReplayedTimes;
@@ -46,7 +47,7 @@ final class ResultProcessor extends ContextualProcessor<String, byte[], String, 
     static final String CONTRIBUTIONS = "contributions";
 
     /** The store with the last result of each place, by which unchanged and removed results are recognized. */
-    static final String RESULTS = "results";
+    static final String RESULTS = TopicCatalogue.AGGREGATOR_STORE;
 
     private static final Logger LOG = LoggerFactory.getLogger(ResultProcessor.class);
     private static final Duration INTERVAL = Duration.ofMillis(200);

@@ -18,6 +18,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.state.Stores;
 
@@ -43,6 +44,15 @@ public final class AggregatorDriver implements AutoCloseable {
                 application.topology(1, Stores.inMemoryKeyValueStore(ResultProcessor.CONTRIBUTIONS)),
                 settings,
                 Instant.ofEpochMilli(tracker.now()));
+    }
+
+    /** Returns the topology that a tracker with these Kafka Streams properties runs. */
+    public static Topology topology(TopicCatalogue topics, Properties settings) {
+        Aggregator application =
+                new Aggregator(KafkaConnection.to("unused:1"), topics, UserPropertyNames.DEFAULT, settings, () -> {
+                    throw new IllegalStateException("the topology does not run");
+                });
+        return application.topology(1, Stores.inMemoryKeyValueStore(ResultProcessor.CONTRIBUTIONS));
     }
 
     /** Advances the time of both topologies, and returns the new results with the ids of their places. */

@@ -100,11 +100,11 @@ final class GenerationAdmin implements AutoCloseable {
 
     /**
      * Makes the generation's Kafka topic {@code publications} reject all writes, by setting {@code max.message.bytes}
-     * to 0. Returns when a probe has been rejected in every partition. A producer that does not know of the next
+     * to 1. Returns when a probe has been rejected in every partition. A producer that does not know of the next
      * generation then gets an error, and not an acknowledgement for a publication that no router will read.
      */
     void closeForWrites(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        setLimitToZero(topics, new AlterConfigsOptions());
+        lowerLimit(topics, new AlterConfigsOptions());
         Map<String, Object> settings = kafka.producer("hereabouts-expand-probe");
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
@@ -126,21 +126,22 @@ final class GenerationAdmin implements AutoCloseable {
      * @throws TopicRefusedException if an ACL or a policy forbids it
      */
     void requireClosable(TopicCatalogue topics) throws ExecutionException, InterruptedException {
-        setLimitToZero(topics, new AlterConfigsOptions().validateOnly(true));
+        lowerLimit(topics, new AlterConfigsOptions().validateOnly(true));
     }
 
-    private void setLimitToZero(TopicCatalogue topics, AlterConfigsOptions options)
+    private void lowerLimit(TopicCatalogue topics, AlterConfigsOptions options)
             throws ExecutionException, InterruptedException {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, topics.publications());
-        AlterConfigOp zero =
-                new AlterConfigOp(new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0"), AlterConfigOp.OpType.SET);
+        AlterConfigOp limit = new AlterConfigOp(
+                new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, TopicCatalogue.CLOSED_BYTES),
+                AlterConfigOp.OpType.SET);
         try {
-            admin.incrementalAlterConfigs(Map.of(topic, List.of(zero)), options)
+            admin.incrementalAlterConfigs(Map.of(topic, List.of(limit)), options)
                     .all()
                     .get();
         } catch (ExecutionException e) {
             throwIfRefused(
-                    e, "set max.message.bytes=0 on Kafka topic " + topic.name() + ", which closes it for writes");
+                    e, "set max.message.bytes=1 on Kafka topic " + topic.name() + ", which closes it for writes");
             throw e;
         }
     }

@@ -15,13 +15,15 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Watches the free space on the disks of the Kafka brokers, so that publishers can be refused before a broker halts.
  * The {@linkplain #reserve reserve} is left for deliveries, sessions and compaction. Only disks with a Kafka topic of
- * this system count. A broker that does not report its disks counts as having space. Thread-safe.
+ * this system count. A broker that does not report its disks counts as having space, with a warning.
+ * Thread-safe.
  */
 public final class KafkaDisks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaDisks.class);
@@ -37,6 +39,7 @@ public final class KafkaDisks implements AutoCloseable {
     private static final long MIN_INTERVAL_MILLIS = 100;
     private static final long MAX_INTERVAL_MILLIS = 30_000;
     private static final long RETRY_MILLIS = 1_000;
+    private static final String NO_SIZES = "Kafka does not report their sizes, so monitor them by other means";
 
     private final Admin admin;
     private final TopicCatalogue topics;
@@ -46,7 +49,7 @@ public final class KafkaDisks implements AutoCloseable {
     /** A description of the full disk of each broker that has one, by broker id. */
     private final Map<Integer, String> full = new ConcurrentHashMap<>();
 
-    private volatile boolean isDenied;
+    private volatile Optional<String> unwatched = Optional.empty();
 
     private KafkaDisks(KafkaConnection kafka, String clientId, TopicCatalogue topics, Consumer<String> warnings) {
         this.admin = Admin.create(KafkaPing.withShortTimeouts(kafka, clientId));
@@ -58,7 +61,8 @@ public final class KafkaDisks implements AutoCloseable {
     /**
      * Measures the disks, which blocks for a few seconds at most, and keeps measuring them in the background.
      *
-     * @param warnings receives a line when a disk becomes full, and when it has space again
+     * @param warnings receives a line when a disk becomes full, when it has space again, and when it cannot be
+     *     measured
      */
     public static KafkaDisks watch(
             KafkaConnection kafka, String clientId, TopicCatalogue topics, Consumer<String> warnings)
@@ -84,9 +88,9 @@ public final class KafkaDisks implements AutoCloseable {
         return full.isEmpty() ? Optional.empty() : full.values().stream().findAny();
     }
 
-    /** Returns whether Kafka's ACLs have denied the last measurement. */
-    public boolean isDenied() {
-        return isDenied;
+    /** Returns the problem and its remedy if Kafka does not tell the free space of all brokers. Does not block. */
+    public Optional<String> unwatched() {
+        return unwatched;
     }
 
     private void run() {
@@ -110,21 +114,36 @@ public final class KafkaDisks implements AutoCloseable {
         }
         full.keySet().retainAll(brokers);
         long delay = MAX_INTERVAL_MILLIS;
+        Optional<String> cause = Optional.empty();
+        boolean isComplete = true;
         for (var answer : admin.describeLogDirs(brokers).descriptions().entrySet()) {
             try {
-                delay = Math.min(
-                        delay, update(answer.getKey(), answer.getValue().get().values()));
-                isDenied = false;
+                Collection<LogDirDescription> disks = answer.getValue().get().values();
+                delay = Math.min(delay, update(answer.getKey(), disks));
+                if (disks.stream().noneMatch(KafkaDisks::hasSizes)) {
+                    cause = Optional.of(NO_SIZES);
+                }
             } catch (ExecutionException e) {
                 delay = Math.min(delay, delayAfter(e));
+                switch (e.getCause()) {
+                    case AuthorizationException _ -> cause = Optional.of("allow Describe on the cluster");
+                    case UnsupportedVersionException _ -> cause = Optional.of(NO_SIZES);
+                    case null, default -> isComplete = false;
+                }
+            }
+        }
+        if (isComplete || cause.isPresent()) {
+            Optional<String> problem = cause.map(text -> "publishers can fill Kafka's disks; " + text);
+            if (!problem.equals(unwatched)) {
+                unwatched = problem;
+                problem.ifPresent(text -> warnings.accept("The free disk space is unknown, so " + text));
             }
         }
         return Math.max(MIN_INTERVAL_MILLIS, delay);
     }
 
-    private long delayAfter(ExecutionException failure) {
+    private static long delayAfter(ExecutionException failure) {
         LOG.debug("Failed to read the free disk space of Kafka", failure);
-        isDenied = failure.getCause() instanceof AuthorizationException;
         return failure.getCause() instanceof RetriableException ? RETRY_MILLIS : MAX_INTERVAL_MILLIS;
     }
 
@@ -135,7 +154,7 @@ public final class KafkaDisks implements AutoCloseable {
             long reserve = reserve(disk.totalBytes().orElseThrow());
             // A full disk must gain some space first, so that the state does not change with every deleted file.
             long resumeAt = reserve + reserve / 8;
-            long free = disk.usableBytes().orElse(Long.MAX_VALUE);
+            long free = disk.usableBytes().orElseThrow();
             if (free < (full.containsKey(broker) ? resumeAt : reserve)) {
                 String problem =
                         "the disk of Kafka broker " + broker + " is almost full (" + (free >> 20) + " MiB free, "
@@ -153,8 +172,12 @@ public final class KafkaDisks implements AutoCloseable {
         return headroom / BYTES_PER_MILLI;
     }
 
+    private static boolean hasSizes(LogDirDescription disk) {
+        return disk.totalBytes().orElse(0) > 0 && disk.usableBytes().isPresent();
+    }
+
     private boolean isUsed(LogDirDescription disk) {
-        return disk.totalBytes().orElse(0) > 0
+        return hasSizes(disk)
                 && disk.replicaInfos().keySet().stream()
                         .anyMatch(replica -> replica.topic().startsWith(topics.prefix()));
     }

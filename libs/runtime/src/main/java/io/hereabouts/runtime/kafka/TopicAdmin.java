@@ -224,7 +224,9 @@ public final class TopicAdmin implements AutoCloseable {
             Map<String, String> actual = settingsOf(admin, topic.name());
             actual.putAll(altered.getOrDefault(topic.name(), Map.of()));
             if (topic.name().startsWith(catalogue.prefix() + "publications")
-                    && actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0")) {
+                    && (actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, TopicCatalogue.CLOSED_BYTES)
+                            // Releases before 5.0.0 closed a Kafka topic with this value.
+                            || actual.remove(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0"))) {
                 warnings.accept(topic.name() + ": closed for writes by a partition expansion that has not finished");
             }
             if (topic.name().equals(catalogue.generations())) {
@@ -281,9 +283,9 @@ public final class TopicAdmin implements AutoCloseable {
         TopicCatalogue current = currentCatalogue();
         List<TopicSpec> topics = new ArrayList<>(current.fixed());
         for (String name : new TreeSet<>(admin.listTopics().names().get())) {
-            if (name.equals(current.trackerChangelog().name())) {
-                topics.add(current.trackerChangelog());
-            }
+            current.changelogs().stream()
+                    .filter(topic -> topic.name().equals(name))
+                    .forEach(topics::add);
             current.edgeOf(name).map(current::deliveriesOf).ifPresent(topics::add);
         }
         return topics;

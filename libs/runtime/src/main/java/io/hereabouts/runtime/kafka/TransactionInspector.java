@@ -159,7 +159,11 @@ public final class TransactionInspector implements AutoCloseable {
                 .get();
     }
 
-    /** Returns whether Kafka knows a transactional id. */
+    /**
+     * Returns whether Kafka knows a transactional id.
+     *
+     * @throws ExecutionException caused by an {@code UnsupportedVersionException} if Kafka lacks DescribeTransactions
+     */
     public boolean exists(String id) throws ExecutionException, InterruptedException {
         return describe(id).isPresent();
     }

@@ -1,5 +1,7 @@
 package io.hereabouts.runtime.kafka;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -106,12 +108,13 @@ class TopicAdminIT {
         }
     }
 
-    @Test
-    void shouldLetAProcessStartWhileAPartitionExpansionHasClosedThePublications() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"0", TopicCatalogue.CLOSED_BYTES})
+    void shouldLetAProcessStartWhileAPartitionExpansionHasClosedThePublications(String limit) throws Exception {
         TopicCatalogue topics = new TopicCatalogue(kafka.prefix(), 1, (short) 1, Duration.ofDays(1));
         TopicSpec publications = topics.ofGeneration().get(0);
         Map<String, String> closed = new HashMap<>(publications.settings());
-        closed.put("max.message.bytes", "0");
+        closed.put("max.message.bytes", limit);
         KafkaConnection connection = KafkaConnection.to(kafka.bootstrapServers());
         List<String> warnings = new ArrayList<>();
         try (TopicAdmin topicAdmin = new TopicAdmin(connection, topics, warnings::add);

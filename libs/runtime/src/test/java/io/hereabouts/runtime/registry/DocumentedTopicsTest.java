@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.testkit.docs.GeneratedSection;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
@@ -41,12 +42,13 @@ class DocumentedTopicsTest {
             Map.entry(TOPICS.logEnds(), "the end of each partition, to detect log truncation"),
             Map.entry(TOPICS.deadLetters(), "records that could not be processed"),
             Map.entry(TOPICS.deliveries(EDGE), "the messages for one edge"),
-            Map.entry(TOPICS.trackerChangelog().name(), "the trackers' state store"));
+            Map.entry(TOPICS.trackerChangelog().name(), "the trackers' state store"),
+            Map.entry(TOPICS.aggregatorChangelog().name(), "the last result of each aggregate"));
 
     @Test
     void shouldListEveryKafkaTopic() {
-        String rows = Stream.concat(
-                        TOPICS.fixed().stream(), Stream.of(TOPICS.deliveriesOf(EDGE), TOPICS.trackerChangelog()))
+        String rows = Stream.of(TOPICS.fixed(), List.of(TOPICS.deliveriesOf(EDGE)), TOPICS.changelogs())
+                .flatMap(List::stream)
                 .map(DocumentedTopicsTest::row)
                 .collect(joining("\n"));
 

@@ -38,6 +38,7 @@ import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,16 +93,21 @@ public final class WorldWriter implements AutoCloseable {
 
     /** Returns the id that all writers share. It gets a higher number whenever Kafka has made it unusable. */
     private static String transactionalId(KafkaConnection kafka, TopicCatalogue topics) {
+        String first = topics.prefix() + "world";
         try (var inspector = new TransactionInspector(kafka, "hereabouts-world-transactions", topics)) {
-            String id = topics.prefix() + "world";
+            String id = first;
             for (int number = 2; ; number++) {
-                String next = topics.prefix() + "world-" + number;
+                String next = first + "-" + number;
                 if (!inspector.exists(next) && !inspector.isUnusable(id)) {
                     return id;
                 }
                 id = next;
             }
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                // If Kafka does not describe its transactions, no writer can have found an id unusable.
+                return first;
+            }
             throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
