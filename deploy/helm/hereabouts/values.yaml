@@ -53,8 +53,10 @@ mqtt:
     externalTrafficPolicy: Local
     loadBalancerSourceRanges: []
   tls:
-    # A Secret whose key keystore.p12 contains the edges' key and certificate.
+    # A Secret of type kubernetes.io/tls with the edges' certificate and key, such as one of cert-manager.
     # All keys of the Secret are mounted in /etc/hereabouts/tls.
+    certificateSecret: ""
+    # In place of certificateSecret, a Secret whose key keystore.p12 contains the certificate and key.
     existingSecret: ""
     # A Secret whose key "password" is the password of the keystore. The default is existingSecret.
     passwordSecret: ""

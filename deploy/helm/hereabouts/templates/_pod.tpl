@@ -58,6 +58,11 @@ The settings and the Secrets of a component, as YAML. A pod gets only the Secret
 {{- if eq .component "edge" }}
   {{- $_ := set $settings "mqtt.host" "0.0.0.0" }}
   {{- $_ := set $settings "mqtt.listeners" (include "hereabouts.listeners" .) }}
+  {{- with $values.mqtt.tls.certificateSecret }}
+    {{- $_ := set $secrets "tls" . }}
+    {{- $_ := set $settings "mqtt.tls.cert" "/etc/hereabouts/tls/tls.crt" }}
+    {{- $_ := set $settings "mqtt.tls.key" "/etc/hereabouts/tls/tls.key" }}
+  {{- end }}
   {{- with $values.mqtt.tls.existingSecret }}
     {{- $_ := set $secrets "tls" . }}
     {{- $_ := set $secrets "tls-password" ($values.mqtt.tls.passwordSecret | default .) }}

@@ -17,9 +17,13 @@
   {{- fail "postgis.existingSecret is set, but postgis.url is not. Set the JDBC URL of your database." }}
 {{- end }}
 
+{{- $tls := .Values.mqtt.tls }}
+{{- if and $tls.certificateSecret $tls.existingSecret }}
+  {{- fail "mqtt.tls.certificateSecret excludes mqtt.tls.existingSecret. Remove one of them." }}
+{{- end }}
 {{- range include "hereabouts.listeners" . | splitList "," }}
-  {{- if and (has . (list "tls" "secure-websocket")) (not $.Values.mqtt.tls.existingSecret) }}
-    {{- fail (printf "The listener %s needs a keystore. Set mqtt.tls.existingSecret." .) }}
+  {{- if and (has . (list "tls" "secure-websocket")) (not (or $tls.certificateSecret $tls.existingSecret)) }}
+    {{- fail (printf "The listener %s needs a certificate. Set mqtt.tls.certificateSecret." .) }}
   {{- end }}
 {{- end }}
 
@@ -67,7 +71,8 @@
 {{- /* The Services, probes and volumes depend on these settings, or a value of the chart sets them. */}}
 {{- $reserved := list "data" "edge.id" "edge.mode" "http.host" "http.port" "console.host" "console.port"
     "mqtt.host" "mqtt.listeners" "mqtt.port" "mqtt.tls.port" "mqtt.websocket.port" "mqtt.websocket.secure-port"
-    "mqtt.tls.keystore" "mqtt.tls.keystore-password-file" "kafka.bootstrap-servers" "kafka.settings-file"
+    "mqtt.tls.cert" "mqtt.tls.key" "mqtt.tls.keystore" "mqtt.tls.keystore-password-file"
+    "kafka.bootstrap-servers" "kafka.settings-file"
     "security.file" "security.allow-unauthenticated" "world.kind" "world.postgis.url" "world.postgis.user"
     "world.postgis.password" "world.postgis.password-file" }}
 {{- range $name, $_ := .Values.settings }}

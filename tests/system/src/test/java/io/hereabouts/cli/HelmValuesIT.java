@@ -28,7 +28,8 @@ class HelmValuesIT {
                     kafka.bootstrapServers=              | kafka.bootstrapServers is not set
                     postgis.url=                         | postgis.url is not
                     postgis.url=postgres://db            | pattern
-                    mqtt.tls.existingSecret=             | needs a keystore
+                    mqtt.tls.existingSecret=             | needs a certificate
+                    mqtt.tls.certificateSecret=a         | excludes mqtt.tls.existingSecret
                     mqtt.listeners={tls}                 | Add console.edge
                     mqtt.listeners={udp}                 | must be one of
                     settings.mqtt\\.proxy-protocol=true  | Add console.edge
@@ -62,6 +63,20 @@ class HelmValuesIT {
         Command.Result result = Chart.template(Chart.ALL_FEATURES, "--set=settings=null,podLabels=null,affinity=null");
 
         assertThat(result.requireSuccess()).containsPattern("HEREABOUTS_TOPICS_REPLICATION\\s+value: \"3\"");
+    }
+
+    @Test
+    void shouldGiveTheEdgesThePemFilesOfATlsSecret() throws IOException {
+        JsonNode pod = Chart.render(Chart.ALL_FEATURES, "--set=mqtt.tls.existingSecret=,mqtt.tls.certificateSecret=pem")
+                .pod("edge");
+
+        assertThat(pod.findValuesAsText("secretName")).containsExactlyInAnyOrder("kafka", "security", "pem");
+        assertThat(pod.findValuesAsText("mountPath")).contains("/etc/hereabouts/tls");
+        assertThat(pod.toString())
+                .contains(
+                        "HEREABOUTS_MQTT_TLS_CERT\",\"value\":\"/etc/hereabouts/tls/tls.crt",
+                        "HEREABOUTS_MQTT_TLS_KEY\",\"value\":\"/etc/hereabouts/tls/tls.key")
+                .doesNotContain("KEYSTORE");
     }
 
     @Test
