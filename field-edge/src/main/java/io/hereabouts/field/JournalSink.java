@@ -101,6 +101,11 @@ final class JournalSink implements Publishing.Sink, Publishing.RetainedSink, Pub
     }
 
     @Override
+    public Optional<Publication> retainedWithGeofence(RetainedKey key) {
+        return retained.getWithGeofence(key);
+    }
+
+    @Override
     public long growth(@Nullable String user, RetainedKey key, int bytes) {
         return journal.retainedGrowth(user, key, bytes);
     }

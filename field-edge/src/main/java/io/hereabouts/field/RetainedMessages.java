@@ -28,6 +28,7 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.ClearedContent;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.Comparator;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +177,11 @@ final class RetainedMessages implements RetainedSource {
         return Optional.ofNullable(byKey.get(key)).map(found -> found.message().publication());
     }
 
+    /** Like {@link #get}, but decodes only a message with a geofence. */
+    Optional<Publication> getWithGeofence(RetainedKey key) {
+        return Optional.ofNullable(byKey.get(key)).filter(Retained::hasGeofence).map(Retained::publication);
+    }
+
     private static SourcePosition positionOf(RecordRef inJournal) {
         return new SourcePosition(ParsedRow.GENERATION, 0, inJournal.offset());
     }
@@ -188,26 +195,36 @@ final class RetainedMessages implements RetainedSource {
      * caller must call {@link Outboxes#flush} afterwards.
      */
     void put(ParsedRow parsed, Routed routed) {
-        if (!parsed.publication().getPayload().hasRemaining()) {
+        Retained old = byKey.get(keyOf(parsed));
+        Retained next = parsed.publication().getPayload().hasRemaining() ? new Retained(parsed, routed) : null;
+        if (next == null) {
             remove(keyOf(parsed));
+        } else {
+            add(next);
+        }
+        if (!parsed.relayed().getRetained()) {
             return;
         }
-        var retained = new Retained(parsed, routed);
-        add(retained);
-        if (parsed.relayed().getRetained()) {
-            // This retained message from the uplink is new to this edge, so no subscription has received it.
-            for (long handle : router.handles(parsed)) {
-                subscriptions.forEachCandidate(
-                        handle,
-                        parsed.publication().getTopic(),
-                        routed.message().location(),
-                        subscription -> {
-                            if (!subscription.isShared()
-                                    && subscription.options().retainHandling() <= SEND_IF_NEW) {
-                                senders.offer(subscription, retained, routed.message());
-                            }
-                        });
-            }
+        // The uplink has sent this change as a retained message, so no subscription has received it live.
+        if (next != null) {
+            forEachCandidate(parsed, subscription -> senders.offer(subscription, next, routed.message()));
+        }
+        // A message that this edge merely discards has no cleared content.
+        if (old != null && (next == null ? ClearedContent.in(parsed.publication()) != null : old.hasGeofence())) {
+            forEachCandidate(
+                    ParsedRow.of(old.row, names).orElseThrow(),
+                    subscription -> senders.offerClearing(subscription, old, next));
+        }
+    }
+
+    private void forEachCandidate(ParsedRow parsed, Consumer<Subscription> each) {
+        for (long handle : router.handles(parsed)) {
+            subscriptions.forEachCandidate(
+                    handle, parsed.publication().getTopic(), parsed.message().location(), subscription -> {
+                        if (!subscription.isShared() && subscription.options().retainHandling() <= SEND_IF_NEW) {
+                            each.accept(subscription);
+                        }
+                    });
         }
     }
 

@@ -174,7 +174,7 @@ public final class FanOut {
             candidates[0]++;
             if ((!isForFieldEdges || UplinkProtocol.isFieldEdge(subscription.client()))
                     && matches(subscription, message)
-                    && (newPlace == null || isLeftBehind(subscription, message, newPlace))
+                    && (newPlace == null || subscription.isShared() || isLeftBehind(subscription, message, newPlace))
                     && included.test(subscription)) {
                 (subscription.isShared() ? members : unshared).add(subscription);
             }
@@ -183,8 +183,11 @@ public final class FanOut {
             forEachCandidate(handle, message, test);
             if (!members.isEmpty()) {
                 List<Subscription> chosen = ofChosenMember(members, message);
-                recipients.add(withCauses(
-                        Recipients.of(chosen, qosFor(chosen.get(0).client(), message)), chosen));
+                // The member is chosen among all at the old place, so that it is the member that has the old version.
+                if (newPlace == null || isLeftBehind(chosen.get(0), message, newPlace)) {
+                    recipients.add(withCauses(
+                            Recipients.of(chosen, qosFor(chosen.get(0).client(), message)), chosen));
+                }
                 members.clear();
             }
         }

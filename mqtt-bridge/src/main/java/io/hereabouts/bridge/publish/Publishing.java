@@ -61,9 +61,7 @@ public final class Publishing {
         Optional<Publication> retainedMessage(RetainedKey key);
 
         /** Returns the retained message only if it has a geofence. Called for every publication with RETAIN. */
-        default Optional<Publication> retainedWithGeofence(RetainedKey key) {
-            return retainedMessage(key).filter(message -> message.getGeofence() != null);
-        }
+        Optional<Publication> retainedWithGeofence(RetainedKey key);
 
         /** Writes and retains a publication, as {@link Publishing#write} describes. */
         CompletableFuture<Void> write(

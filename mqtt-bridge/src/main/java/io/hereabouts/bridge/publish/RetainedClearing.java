@@ -108,6 +108,15 @@ public final class RetainedClearing {
                     + value.content().bytes())
             .build();
 
+    /** The old places for which field edges have uploaded an empty publication. A lost entry causes a duplicate. */
+    private final Cache<RetainedKey, NewPlace> toldByFieldEdges = CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMinutes(1))
+            .maximumWeight(MAX_RECENT_CONTENT_BYTES)
+            .weigher((RetainedKey key, NewPlace place) -> CACHE_ENTRY_BYTES
+                    + 2 * key.topic().length()
+                    + Objects.toString(place.geofence(), "").length())
+            .build();
+
     RetainedClearing(EdgeId edge, UserPropertyNames names, Publishing.RetainedSink sink, Writer writer) {
         this.edge = edge;
         this.names = names;
@@ -180,8 +189,10 @@ public final class RetainedClearing {
      * next version has a {@link NewPlace}. Must be called before that version is written.
      */
     Optional<Publication> forOldPlace(String entity, Publication next) {
-        // A field edge has already told the old place of a message that it uploads.
-        if (!next.getRetain() || !next.getEdge().equals(edge.value())) {
+        if (!next.getRetain()) {
+            if (NewPlace.in(next) != null) {
+                toldByFieldEdges.put(new RetainedKey(next.getTopic(), entity), NewPlace.of(next));
+            }
             return Optional.empty();
         }
         var key = new RetainedKey(next.getTopic(), entity);
@@ -200,7 +211,7 @@ public final class RetainedClearing {
         List<UserProperty> properties = newer(recentContent.getIfPresent(key), sink.retainedMessage(key))
                 .orElse(ClearedContent.UNKNOWN)
                 .addTo(NewPlace.of(clears ? withPlace(next, old) : next).toProperties());
-        return Optional.of(withPlace(
+        Publication empty = withPlace(
                 empty(next.getPublisher(), next.getEventTime())
                         .setTopic(next.getTopic())
                         .setPublicationId(Sha256.shortHex(next.getPublicationId() + " old place"))
@@ -208,7 +219,9 @@ public final class RetainedClearing {
                         .setRetain(false)
                         .setUserProperties(properties)
                         .build(),
-                old));
+                old);
+        // A field edge uploads its own empty publication first, but only for a version that it has downloaded.
+        return NewPlace.of(empty).equals(toldByFieldEdges.asMap().remove(key)) ? Optional.empty() : Optional.of(empty);
     }
 
     private static boolean isAt(Publication publication, Place place) {

@@ -43,7 +43,8 @@ public final class LiveVersions implements DeliveryInterceptor {
      * @param copies the {@link RecentCopies#count} before the delivery
      * @param at milliseconds of the monotonic clock
      */
-    private record Delivered(SourcePosition position, boolean clears, List<Long> handles, long copies, long at) {}
+    private record Delivered(
+            SourcePosition position, boolean clears, boolean hasGeofence, List<Long> handles, long copies, long at) {}
 
     private final RetainedPlaces places;
     private final ClientTable clients;
@@ -102,6 +103,22 @@ public final class LiveVersions implements DeliveryInterceptor {
                 // A second clearing becomes no candidate, so the first one has to be sent.
                 .filter(last -> !(last.clears() && message.isCleared()))
                 .isPresent();
+    }
+
+    /** Returns false only if the subscription has certainly been given no later version of the message. */
+    boolean mayHaveSentNewer(Subscription subscription, RetainedMessage message) {
+        SourcePosition position = message.position();
+        return copies.atLeast(subscription, message.key(), position)
+                        .filter(given -> position.isBefore(given.position()))
+                        .isPresent()
+                || lastDelivery(message.key())
+                        .filter(last -> !last.clears())
+                        .filter(last -> !last.position().equals(position)
+                                && !last.position().isBefore(position))
+                        .filter(last -> !position.isInPartitionOf(last.position())
+                                || !isRecorded(subscription, last.hasGeofence())
+                                || copies.mayHaveEvictedSince(last.copies()))
+                        .isPresent();
     }
 
     private Optional<Delivered> lastDelivery(RetainedKey key) {
@@ -172,7 +189,13 @@ public final class LiveVersions implements DeliveryInterceptor {
             List<Long> handles = routed.delivery().getHandles();
             delivered.put(
                     keyOf(routed.message()),
-                    new Delivered(positionOf.apply(routed), clears, handles, copies.count(), monotonic.millis()));
+                    new Delivered(
+                            positionOf.apply(routed),
+                            clears,
+                            routed.message().geofence() != null,
+                            handles,
+                            copies.count(),
+                            monotonic.millis()));
         }
     }
 

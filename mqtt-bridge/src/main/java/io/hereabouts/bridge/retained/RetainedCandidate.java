@@ -1,6 +1,7 @@
 package io.hereabouts.bridge.retained;
 
 import io.hereabouts.model.neighborhood.NeighborhoodId;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,5 +13,16 @@ import java.util.Set;
  * @param neighborhoods the neighborhoods that the message's entity has entered. Each value is the highest
  *     {@link RetainedRequest#searchNumber} at the time of the entry. A subscription with a higher number has found the
  *     message in its own search.
+ * @param replaced the earlier versions with a geofence that the subscriptions may have. A subscription that such a
+ *     version reaches, but not the message, gets an empty message.
  */
-record RetainedCandidate(Retained retained, Set<RetainedRequest> requests, Map<NeighborhoodId, Long> neighborhoods) {}
+record RetainedCandidate(
+        Retained retained,
+        Set<RetainedRequest> requests,
+        Map<NeighborhoodId, Long> neighborhoods,
+        Set<Retained> replaced) {
+
+    RetainedCandidate(Retained retained, Set<RetainedRequest> requests, Map<NeighborhoodId, Long> neighborhoods) {
+        this(retained, requests, neighborhoods, new LinkedHashSet<>());
+    }
+}

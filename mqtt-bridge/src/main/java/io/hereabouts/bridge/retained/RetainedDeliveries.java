@@ -243,17 +243,35 @@ final class RetainedDeliveries implements DeliveryInterceptor {
 
     private void deliver(RetainedCandidate candidate) {
         Retained retained = candidate.retained();
-        if (versions.isOvertaken(retained)) {
-            // The newer version has reached the subscriptions live, or becomes a candidate too.
-            return;
+        // A newer version has reached the subscriptions live, or becomes a candidate too.
+        boolean isOvertaken = versions.isOvertaken(retained);
+        Retained newest = table.get(retained.key());
+        if (!isOvertaken) {
+            offerIfMissed(retained, subscriptionsOf(candidate, retained, retained.isCleared() && newest == null));
         }
+        Retained next = newest == null || versions.isOvertaken(newest) ? null : newest;
+        for (Retained old : candidate.replaced()) {
+            for (Subscription subscription : subscriptionsOf(candidate, old, /* isEnd= */ true)) {
+                if (!versions.mayHaveSentNewer(subscription, old)) {
+                    senders.offerClearing(subscription, old, next);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the candidate's subscriptions that are still active, and may match a version of its message.
+     *
+     * @param isEnd whether to include those that have searched again since, as a search finds no message that has ended
+     */
+    private Set<Subscription> subscriptionsOf(RetainedCandidate candidate, Retained retained, boolean isEnd) {
         RetainedKey key = retained.key();
         Set<Subscription> to = new LinkedHashSet<>();
         for (RetainedRequest request : candidate.requests()) {
             Subscription requested = request.subscription;
             Subscription current = subscriptions.get(requested.key());
             if (current != null
-                    && request.equals(startOf(current).request)
+                    && (isEnd || request.equals(startOf(current).request))
                     && current.constraint().demandsSame(requested.constraint())) {
                 to.add(current);
             }
@@ -264,13 +282,18 @@ final class RetainedDeliveries implements DeliveryInterceptor {
                         neighborhood.handle(), key.topic(), retained.location(), subscription -> {
                             if (subscription.neighborhood().equals(neighborhood)
                                     && subscription.options().retainHandling() != NEVER
-                                    && startOf(subscription).searchNumber() <= asOf) {
+                                    && (isEnd || startOf(subscription).searchNumber() <= asOf)) {
                                 to.add(subscription);
                             }
                         }));
+        to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
+        return to;
+    }
+
+    private void offerIfMissed(Retained retained, Set<Subscription> to) {
         to.removeIf(subscription -> {
             Start start = startOf(subscription);
-            var last = live.last(key, subscription.neighborhood().handle(), start.liveCount);
+            var last = live.last(retained.key(), subscription.neighborhood().handle(), start.liveCount);
             // Positions in different partitions of "publications" have no order. A live message from another partition
             // may be newer than the retained message, so the retained message is not sent after it.
             return last != null
@@ -279,7 +302,6 @@ final class RetainedDeliveries implements DeliveryInterceptor {
                     && !(start.request != null
                             && outboxes.hasPassed(subscription.client(), last.position(), last.offset()));
         });
-        to.removeIf(subscription -> !retained.mayBeIn(subscriptions.areaOf(subscription)));
         if (to.isEmpty()) {
             return;
         }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches the retained messages for new subscriptions, and tracks the <em>candidates</em>: retained messages that an
@@ -144,7 +145,7 @@ final class RetainedFeed {
                         && retained.ref().appendedAt() > wallClock.millis() - graceMillis
                         && !routed.test(retained);
                 if (mustWait) {
-                    waiting.add(retained, request);
+                    waiting.add(retained, request, List.of());
                 } else {
                     first.add(retained);
                 }
@@ -166,7 +167,7 @@ final class RetainedFeed {
             RetainedRequest request = requests.next();
             requests.remove();
             for (Retained retained : matching(request)) {
-                waiting.add(retained, request);
+                waiting.add(retained, request, List.of());
             }
         }
     }
@@ -192,24 +193,28 @@ final class RetainedFeed {
     /**
      * Handles a newly retained message. The message becomes a candidate for each matching subscription that is in its
      * grace period, and for each neighborhood that its entity has entered within the grace period.
+     *
+     * @param before the message that it has replaced; null if there was none
      */
-    public void changed(Retained retained) {
+    public void changed(Retained retained, @Nullable Retained before) {
         published.advance(retained.position());
-        offerInGracePeriods(retained);
+        offerInGracePeriods(retained, before);
     }
 
-    private void offerInGracePeriods(Retained retained) {
+    private void offerInGracePeriods(Retained retained, @Nullable Retained before) {
+        List<Retained> replaced = before != null && before.hasGeofence() ? List.of(before) : List.of();
         String entity = retained.key().entity();
         recentByFilter.forEachMatching(retained.key().topic(), requests -> {
             for (RetainedRequest request : requests) {
-                if (isFor(request.subscription, retained)) {
-                    waiting.add(retained, request);
+                if (isFor(request.subscription, retained)
+                        || (!replaced.isEmpty() && isFor(request.subscription, replaced.getFirst()))) {
+                    waiting.add(retained, request, replaced);
                 }
             }
         });
         arrivalsByEntity
                 .getOrDefault(entity, Map.of())
-                .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf()));
+                .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf(), replaced));
     }
 
     /** Makes a new message a candidate for the subscribers that have moved while it was being retained. */
@@ -219,11 +224,19 @@ final class RetainedFeed {
 
     /**
      * Handles the clearing of a retained message: discards the waiting candidates with the same topic name and entity
-     * that are older than {@code clear}.
+     * that are older than {@code clear}. The subscriptions of a candidate that has replaced a message with a geofence
+     * must still learn of that, so they are kept.
      */
     public void cleared(RetainedKey key, RetainedVersion clear) {
-        waiting.remove(
-                key, retained -> !retained.isCleared() && retained.version().compare(clear, key) < 0);
+        Predicate<Retained> isOlder =
+                each -> !each.isCleared() && each.version().compare(clear, key) < 0;
+        for (RetainedCandidate removed : waiting.remove(key, isOlder)) {
+            if (!removed.replaced().isEmpty()) {
+                // A tombstone can be read after a newer message, which must remain the last candidate.
+                Retained last = Objects.requireNonNullElse(table.get(key), removed.retained());
+                waiting.transfer(removed, isOlder.test(last) ? last.clearedBy(clear) : last);
+            }
+        }
     }
 
     /**
@@ -234,7 +247,7 @@ final class RetainedFeed {
         Retained before = table.get(key);
         // The tombstone of an expired message has that message's version.
         if (before != null && before.version().compare(clear, key) < 0 && !(recent.isEmpty() && arrivals.isEmpty())) {
-            offerInGracePeriods(before.clearedBy(clear));
+            offerInGracePeriods(before.clearedBy(clear), before);
         }
     }
 
@@ -277,7 +290,7 @@ final class RetainedFeed {
         for (String entity : entities) {
             arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
             for (Retained retained : table.ofEntity(entity)) {
-                waiting.add(retained, neighborhood, arrival.asOf());
+                waiting.add(retained, neighborhood, arrival.asOf(), List.of());
             }
         }
     }
@@ -309,14 +322,15 @@ final class RetainedFeed {
 
     /**
      * Removes and returns the candidates that the routing watermark has passed, in publishing order. The result has
-     * only the newest candidate of each key, and no expired message.
+     * only the newest candidate of each key, and no expired message unless it has replaced another.
      *
      * @param routed tests whether the routing watermark has passed a message
      */
     public List<RetainedCandidate> due(Predicate<Retained> routed) {
         searchDeferred();
         return waiting.removeDue(routed).stream()
-                .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis())
+                .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis()
+                        || !candidate.replaced().isEmpty())
                 .sorted(Comparator.comparing(RetainedCandidate::retained, BY_POSITION))
                 .toList();
     }

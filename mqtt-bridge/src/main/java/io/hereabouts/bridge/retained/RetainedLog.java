@@ -127,9 +127,10 @@ final class RetainedLog {
             table.forget(key);
             return Change.SAME;
         }
+        Retained before = table.get(key);
         Change change = table.put(next);
         if (change == Change.APPLIED) {
-            feed.changed(next);
+            feed.changed(next, before);
         }
         return change;
     }

@@ -91,7 +91,7 @@ public abstract class RetainedMessage {
         return location;
     }
 
-    final boolean hasGeofence() {
+    public final boolean hasGeofence() {
         return geofence != null;
     }
 

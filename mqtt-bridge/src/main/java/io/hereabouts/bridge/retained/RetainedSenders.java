@@ -195,6 +195,24 @@ public final class RetainedSenders {
                 .ifPresent(recipient -> outboxes.offer(recipient, retained.ref(), message, clock.millis()));
     }
 
+    /**
+     * Queues an empty message in place of a retained message that the subscription matches, unless the subscription
+     * matches the next version too. The caller has the same duties as for {@link #offer}.
+     *
+     * @param next null if the message has been cleared
+     */
+    public void offerClearing(Subscription subscription, RetainedMessage old, @Nullable RetainedMessage next) {
+        long now = clock.millis();
+        boolean getsNext = next != null
+                && next.expiresAt() > now
+                && fanOut.retained(subscription, next.message()).isPresent();
+        if (!getsNext && old.expiresAt() > now) {
+            Message message = old.message();
+            fanOut.retained(subscription, message)
+                    .ifPresent(recipient -> outboxes.offer(recipient.asClearingOf(message), old.ref(), message, now));
+        }
+    }
+
     /** @param foundAt the place at which a move has found the message; null to test the subscriber's current place */
     private Optional<Recipient> recipientOf(
             Subscription subscription, RetainedMessage retained, Message message, Move.@Nullable Place foundAt) {

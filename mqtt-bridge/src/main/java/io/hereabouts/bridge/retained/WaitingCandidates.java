@@ -5,6 +5,7 @@ import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -51,9 +52,16 @@ final class WaitingCandidates {
         candidate(retained);
     }
 
-    /** Makes a message a candidate for one subscription. */
-    void add(Retained retained, RetainedRequest request) {
-        if (candidate(retained).requests().add(request)) {
+    /**
+     * Makes a message a candidate for one subscription.
+     *
+     * @param replaced see {@link RetainedCandidate#replaced}. Only the first version is kept for a subscription,
+     *     because the later versions that a candidate replaces are never sent.
+     */
+    void add(Retained retained, RetainedRequest request, Collection<Retained> replaced) {
+        RetainedCandidate candidate = candidate(retained);
+        if (candidate.requests().add(request)) {
+            candidate.replaced().addAll(replaced);
             pairs++;
         }
     }
@@ -62,8 +70,19 @@ final class WaitingCandidates {
      * Makes a message a candidate for the subscriptions of a neighborhood whose {@link RetainedRequest#searchNumber} is
      * at most {@code asOf}.
      */
-    void add(Retained retained, NeighborhoodId neighborhood, long asOf) {
-        candidate(retained).neighborhoods().merge(neighborhood, asOf, Math::max);
+    void add(Retained retained, NeighborhoodId neighborhood, long asOf, Collection<Retained> replaced) {
+        RetainedCandidate candidate = candidate(retained);
+        if (asOf > candidate.neighborhoods().getOrDefault(neighborhood, -1L)) {
+            candidate.neighborhoods().put(neighborhood, asOf);
+            candidate.replaced().addAll(replaced);
+        }
+    }
+
+    /** Makes a later version a candidate for the recipients of a removed candidate. */
+    void transfer(RetainedCandidate removed, Retained later) {
+        RetainedCandidate candidate = candidate(later);
+        pairs -= candidate.requests().size();
+        pairs += merge(removed, candidate).requests().size();
     }
 
     private RetainedCandidate candidate(Retained retained) {
@@ -75,8 +94,8 @@ final class WaitingCandidates {
             return last;
         }
         if (ofKey.size() == MAX_PER_KEY) {
-            RetainedCandidate replaced = ofKey.removeLast();
-            ofKey.add(new RetainedCandidate(retained, replaced.requests(), replaced.neighborhoods()));
+            RetainedCandidate older = ofKey.removeLast();
+            ofKey.add(new RetainedCandidate(retained, older.requests(), older.neighborhoods(), older.replaced()));
         } else {
             ofKey.add(new RetainedCandidate(retained, new HashSet<>(), new HashMap<>()));
         }
@@ -124,6 +143,7 @@ final class WaitingCandidates {
 
     private static RetainedCandidate merge(RetainedCandidate older, RetainedCandidate newer) {
         newer.requests().addAll(older.requests());
+        newer.replaced().addAll(older.replaced());
         older.neighborhoods().forEach((id, asOf) -> newer.neighborhoods().merge(id, asOf, Math::max));
         return newer;
     }

@@ -187,6 +187,11 @@ public final class SimulatedPublishing implements AutoCloseable {
         }
 
         @Override
+        public Optional<Publication> retainedWithGeofence(RetainedKey key) {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<Publication> retainedMessage(RetainedKey key) {
             return Optional.empty();
         }

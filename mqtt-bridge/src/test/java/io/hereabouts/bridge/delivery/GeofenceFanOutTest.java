@@ -36,6 +36,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -119,11 +120,31 @@ class GeofenceFanOutTest {
         assertThat(toldOfMove(old, new Location(14, 52))).containsExactly("$field/unlimited");
     }
 
+    @Test
+    void shouldTellOnlyTheMemberOfASharedSubscriptionThatHasTheOldVersion() {
+        Location old = new Location(13, 52);
+        Location next = new Location(13.01, 52);
+        for (String client : List.of("one", "other")) {
+            Subscription own = subscription(client, "#", "", null, null);
+            table.put(new Subscription(client, own.topicFilter(), new ShareName("g"), own.constraint(), own.options()));
+            locations.put(client, LastLocation.pinned(old), 0);
+        }
+        List<Long> group = List.of(table.ofClient("one").iterator().next().handle());
+        String chosen = Objects.requireNonNull(fanOut.chooseMember(List.of("one", "other"), "e"));
+
+        assertThat(toldOfMove(group, old, next)).containsExactly(chosen);
+        locations.put(chosen, LastLocation.pinned(new Location(13.005, 52)), 0);
+        assertThat(toldOfMove(group, old, next)).isEmpty();
+    }
+
     private List<String> toldOfMove(Location from, Location to) {
+        return toldOfMove(List.of(Region.of(new Circle(from, 5_000)).id().handle()), from, to);
+    }
+
+    private List<String> toldOfMove(List<Long> handles, Location from, Location to) {
         Publication empty = Publication.newBuilder(ScriptedLog.publication("1", 1, 0))
                 .setUserProperties(new NewPlace(to, "AROUND (500)").toProperties())
                 .build();
-        List<Long> handles = List.of(Region.of(new Circle(from, 5_000)).id().handle());
         return fanOut.expand(handles, new Message("e", empty, 0, from, new Circle(from, 500))).stream()
                 .map(Recipient::client)
                 .toList();

@@ -36,13 +36,19 @@ final class ReferenceBroker {
         return published.get(number);
     }
 
-    /** Returns the first empty message with RETAIN for a key, from this number on. */
+    /** Returns the first empty message for a key, from this number on. */
     Optional<Version> firstClearing(RetainedKey key, int from) {
         return published.stream()
                 .skip(from)
                 .filter(each -> each.clears() && each.key().equals(key))
-                .filter(each -> each.message().publication().getRetain())
                 .findFirst();
+    }
+
+    List<Version> laterThan(Version version) {
+        return published.stream()
+                .skip(version.number() + 1L)
+                .filter(each -> each.key().equals(version.key()))
+                .toList();
     }
 
     void publish(Version version) {

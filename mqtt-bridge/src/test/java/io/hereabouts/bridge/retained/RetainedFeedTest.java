@@ -62,7 +62,7 @@ class RetainedFeedTest {
 
     private void retain(Retained retained) {
         table.put(retained);
-        feed.changed(retained);
+        feed.changed(retained, /* before= */ null);
     }
 
     /**

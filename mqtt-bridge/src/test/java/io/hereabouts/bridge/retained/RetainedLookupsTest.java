@@ -320,7 +320,7 @@ class RetainedLookupsTest {
         Retained message = kept("a", entity, retained.end());
         retained.unread.add(() -> {
             table.put(message);
-            feed.changed(message);
+            feed.changed(message, /* before= */ null);
         });
     }
 

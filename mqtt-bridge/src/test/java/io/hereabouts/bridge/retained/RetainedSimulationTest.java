@@ -95,6 +95,9 @@ class RetainedSimulationTest {
     /** The entities that have entered the neighborhood since the last check. */
     private final Set<String> entered = new HashSet<>();
 
+    /** The entities that have left the neighborhood since the last check. */
+    private final Set<String> left = new HashSet<>();
+
     private boolean isCrowded;
 
     /** When Kafka last stalled for longer than a grace period. */
@@ -123,6 +126,7 @@ class RetainedSimulationTest {
             cluster.trace("settled");
             clients.forEach(Client::assertUpToDate);
             entered.clear();
+            left.clear();
             edges.forEach(each -> each.retained.hasSkippedEntryWhileEmpty = false);
             edges.forEach(this::checkpoint);
         }
@@ -275,6 +279,8 @@ class RetainedSimulationTest {
         if (!members.remove(entity)) {
             members.add(entity);
             entered.add(entity);
+        } else {
+            left.add(entity);
         }
         slices.add(new SimulatedCluster.Slice(members, cluster.now));
         cluster.trace("slice " + members + " for " + entity);
@@ -361,6 +367,9 @@ class RetainedSimulationTest {
         /** The versions that every edge had at the last check. */
         private final Set<Version> settled = new HashSet<>();
 
+        /** The keys of which the client has received a version since its last move. */
+        private final Set<RetainedKey> receivedHere = new HashSet<>();
+
         private final List<Location> visited = new ArrayList<>();
         private final List<String> faults = new ArrayList<>();
         private int unacknowledgedMoves;
@@ -370,6 +379,8 @@ class RetainedSimulationTest {
         private @Nullable Location location;
         private boolean isSubscribing;
         private long resubscribedAt;
+        private CompletableFuture<Void> snapshotSent = CompletableFuture.completedFuture(null);
+        private boolean hasMovedDuringSnapshot;
 
         /** Whether the session has been restored since the last check. Messages may then be repeated. */
         private boolean isRestored;
@@ -480,7 +491,7 @@ class RetainedSimulationTest {
             cluster.trace(id + " begins");
             matches.served(subscription);
             store();
-            var _ = matches.send();
+            snapshotSent = matches.send();
         }
 
         void move() {
@@ -493,6 +504,8 @@ class RetainedSimulationTest {
             location = to;
             hasChanged = true;
             visited.add(to);
+            receivedHere.clear();
+            hasMovedDuringSnapshot |= !snapshotSent.isDone();
             cluster.trace(id + " moves to " + to);
             if (isSubscribed()) {
                 reference.acknowledged().stream()
@@ -620,14 +633,19 @@ class RetainedSimulationTest {
                 check(version, packet.retain());
                 return;
             }
-            // The edge has made an empty message of a version that was cleared.
+            // The edge has made an empty message of a version that was cleared, or has got another place.
             Version held = received.getOrDefault(version.key(), version);
             int from = version.message().hasEntity() ? Math.max(version.number(), held.number()) : 0;
             reference
                     .firstClearing(version.key(), from)
                     .filter(clearing -> !held.clears())
                     .ifPresent(clearing -> check(clearing, packet.retain()));
-            if (!isRestored && !received.getOrDefault(version.key(), version).clears()) {
+            boolean isOutdated = version.message().geofence() != null
+                    && !reference.laterThan(held).isEmpty();
+            if (isOutdated) {
+                receivedHere.remove(version.key());
+            } else if (!isRestored
+                    && !received.getOrDefault(version.key(), version).clears()) {
                 faults.add(kind + " wrong clearing: " + id + " got an empty " + version + " after " + held);
             }
         }
@@ -641,6 +659,7 @@ class RetainedSimulationTest {
                 faults.add(kind + " order: " + id + " got " + version + " after " + before);
             }
             everReceived.add(version);
+            receivedHere.add(version.key());
             owedByMoves.remove(version);
             cluster.trace(id + " gets " + version + (retain ? " with RETAIN" : ""));
             if (retain || isRestored || hasStalled) {
@@ -666,6 +685,19 @@ class RetainedSimulationTest {
                     && (version.message().geofence() == null || metres <= WARNING_METRES);
         }
 
+        /** Returns whether the client must be told when the version that it has is cleared, or gets another place. */
+        private boolean mustLearnOfEnd(Version got, Version last) {
+            return ReferenceBroker.isMessage(got, cluster.now)
+                    && receivedHere.contains(got.key())
+                    && matches(got, location)
+                    && !got.equals(last)
+                    // A version that expires on its way to the client ends nothing.
+                    && reference.laterThan(got).stream()
+                            .noneMatch(each -> matches(each, location)
+                                    && each.message().publication().getMessageExpiryInterval() != null)
+                    && (got.message().geofence() != null || (last.clears() && kind == Kind.NEIGHBORHOOD));
+        }
+
         /** Compares what the client has with the reference. MQTT does not order the messages of two publishers. */
         void assertUpToDate() {
             String tag = (isRestored ? "restored " : "") + (hasStalled ? "stalled " : "") + kind;
@@ -674,6 +706,17 @@ class RetainedSimulationTest {
             for (RetainedKey key : reference.keys()) {
                 Version last = reference.possiblyLast(key).getFirst();
                 Version got = received.get(key);
+                if (hasMetKnownRace(last)
+                        || (isRestored && hasChanged)
+                        || hasMovedDuringSnapshot
+                        || (kind == Kind.NEIGHBORHOOD && left.contains(key.entity()))) {
+                    receivedHere.remove(key);
+                }
+                if (last.message().hasEntity() && got != null) {
+                    assertThat(mustLearnOfEnd(got, last))
+                            .as("%s end: %s still has %s after %s", tag, id, got, last)
+                            .isFalse();
+                }
                 if (!last.message().hasEntity() || !matches(last, location)) {
                     continue;
                 }
@@ -703,6 +746,8 @@ class RetainedSimulationTest {
             settled.addAll(reference.acknowledged());
             isRestored = false;
             hasStalled = false;
+            hasMovedDuringSnapshot = false;
+            snapshotSent = CompletableFuture.completedFuture(null);
             hasChanged = false;
         }
     }

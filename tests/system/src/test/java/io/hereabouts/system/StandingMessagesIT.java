@@ -10,7 +10,12 @@ import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import io.hereabouts.field.FieldEdge;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.schemas.avro.Publication;
+import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.testkit.data.PublishedData;
+import io.hereabouts.testkit.kafka.KafkaRecords;
 import io.hereabouts.testkit.mqtt.MqttPackets;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.ChildProcess;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -35,6 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -190,6 +198,54 @@ class StandingMessagesIT {
                     .flatMap(message -> message.getUserProperties().asList())
                     .noneMatch(property -> property.getValue().toString().contains("13.413"));
         }
+    }
+
+    @Test
+    void shouldTellTheOldPlaceOfAMessageThatAFieldEdgeHasNotDownloaded() throws Exception {
+        MqttTestClient left = stack.subscriber(stack.west.port(), warnings);
+        move(left, BRIDGE);
+        publisher = stack.client(stack.east.port(), "office");
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+
+        publisher = stack.client(port(/* isFieldEdge= */ true), "patrol");
+        retain("hazard/1", "moved", "location", POTSDAM, "geofence", "AROUND (500)");
+
+        awaitReceived(left, "ice", "");
+    }
+
+    /** The change has only its record in the Kafka topic, as if it had been routed just before the SUBSCRIBE. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTellAFieldEdgesClientOfAChangeThatRacesWithItsSubscribe(boolean clears) throws Exception {
+        MqttTestClient car = stack.client(port(/* isFieldEdge= */ true), "car");
+        move(car, BRIDGE);
+        retain("hazard/1", "ice", "location", BRIDGE, "geofence", "AROUND (500)");
+        String elsewhere = stack.name("elsewhere");
+        publisher
+                .blocking()
+                .publish(MqttPackets.message(elsewhere, QOS_1, "x", "entity", "hazard/1", "geofence", "CIRCLE (0 0, 1)")
+                        .extend()
+                        .retain(true)
+                        .build());
+        var later = KafkaRecords.readAll(stack.kafka.bootstrapServers(), stack.topics.retained()).stream()
+                .filter(each -> Arrays.equals(each.key(), new RetainedKey(elsewhere, "hazard/1").bytes()))
+                .findFirst()
+                .orElseThrow();
+        Publication moved = Publication.newBuilder(Framing.decode(later.value(), Publication.class))
+                .setTopic(stack.name("warnings/road"))
+                .build();
+        byte[] key = new RetainedKey(moved.getTopic(), "hazard/1").bytes();
+        int partition = Partitions.partitionOf(key, stack.topics.fixedPartitions());
+
+        try (var producer = new KafkaProducer<byte[], byte[]>(stack.kafka.producer("test"))) {
+            car.subscribe(warnings, QOS_1);
+            await().until(() -> car.payloads().contains("ice"));
+            byte[] value = clears ? null : Framing.encode(moved);
+            producer.send(new ProducerRecord<>(later.topic(), partition, key, value, later.headers()))
+                    .get();
+        }
+
+        awaitReceived(car, "ice R", " R");
     }
 
     @Test
