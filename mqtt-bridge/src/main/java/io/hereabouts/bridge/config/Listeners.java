@@ -2,6 +2,7 @@ package io.hereabouts.bridge.config;
 
 import io.hereabouts.runtime.http.FileDescriptors;
 import io.hereabouts.runtime.ops.AddressAdvice;
+import io.hereabouts.runtime.settings.PemFiles;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.runtime.settings.StackSettings.MqttListener;
@@ -128,8 +129,11 @@ public record Listeners(
                         case SECURE_WEBSOCKET -> mqtt.websocket().securePort();
                     });
         }
-        Optional<Tls> tls =
-                ports.keySet().stream().anyMatch(Listeners::isEncrypted) ? tls(mqtt.tls(), problems) : Optional.empty();
+        boolean isEncrypted = ports.keySet().stream().anyMatch(Listeners::isEncrypted);
+        if (!isEncrypted && mqtt.tls().cert().isPresent()) {
+            problems.add("mqtt.tls.cert is set, but mqtt.listeners has neither 'tls' nor 'secure-websocket'");
+        }
+        Optional<Tls> tls = isEncrypted ? tls(mqtt.tls(), problems) : Optional.empty();
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("; ", problems));
         }
@@ -206,6 +210,10 @@ public record Listeners(
         if (settings.userFromCertificate() && !requested) {
             problems.add("mqtt.tls.user-from-certificate is 'true' but mqtt.tls.client-certificate is 'none'");
         }
+        if (settings.cafile().isPresent() && !requested) {
+            problems.add("mqtt.tls.cafile is set, but mqtt.tls.client-certificate is 'none', so no client would be"
+                    + " asked for a certificate; expected 'required' or 'optional'");
+        }
         List<String> suites = CipherSuites.enable(settings.extraCipherSuites().orElse(List.of()), problems);
         return identity.map(
                 own -> new Tls(own, requested ? authorities : Optional.empty(), settings.clientCertificate(), suites));
@@ -263,7 +271,7 @@ public record Listeners(
     /** Returns the absolute path. Symbolic links stay unresolved, because certbot renews a certificate by its link. */
     private static Path readable(String key, Path file, List<String> problems) {
         if (!Files.isReadable(file)) {
-            problems.add(key + " is '" + file + "', which cannot be read");
+            problems.add(PemFiles.problemOfPath(key, file).orElse(key + " is '" + file + "', which cannot be read"));
         }
         return file.toAbsolutePath();
     }

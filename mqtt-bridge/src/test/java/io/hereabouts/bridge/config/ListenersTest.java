@@ -90,6 +90,21 @@ class ListenersTest {
         Listeners.Tls separate = config(settings).listeners().tls().orElseThrow();
         assertThat(separate.identity()).isEqualTo(new Listeners.PemPair(cert, key, "hidden"));
         assertThat(separate.toString()).doesNotContain("hidden");
+
+        settings.put("mqtt.tls.key", "-----BEGIN PRIVATE KEY----- hidden");
+        assertThatThrownBy(() -> config(settings))
+                .hasMessageContaining("mqtt.tls.key has the content of a PEM file")
+                .hasMessageNotContaining("hidden");
+    }
+
+    @Test
+    void shouldRefusePemFilesThatWouldHaveNoEffect() throws Exception {
+        String pem = Files.writeString(directory.resolve("edge.pem"), "").toString();
+
+        assertThatThrownBy(() -> config(Map.of("mqtt.tls.cert", pem)))
+                .hasMessageContaining("mqtt.tls.cert is set, but mqtt.listeners has neither");
+        assertThatThrownBy(() -> config(Map.of("mqtt.listeners", "tls", "mqtt.tls.cert", pem, "mqtt.tls.cafile", pem)))
+                .hasMessageContaining("mqtt.tls.cafile is set, but mqtt.tls.client-certificate is 'none'");
     }
 
     @Test

@@ -247,17 +247,28 @@ public final class PemFiles {
 
     /**
      * Returns the text of a PEM file, in which each block begins on a line of its own. The parser would silently skip a
-     * block that is indented, or that {@code cat} has appended to a file without a final line break.
+     * block that is indented, or that {@code cat} has appended to a file without a final line break. A block after
+     * {@code #} stays a comment.
      */
     private static Reader text(byte[] content) throws IOException {
         return new StringReader(Texts.decode(content, null)
-                .replace("-----BEGIN ", "\n-----BEGIN ")
+                .replaceAll("(?<=-----|\uFEFF)-----BEGIN ", "\n$0")
                 .lines()
                 .map(String::strip)
                 .collect(Collectors.joining("\n")));
     }
 
+    /** Returns a problem if a setting has a file's content instead of its path. The problem omits that content. */
+    public static Optional<String> problemOfPath(String name, Path file) {
+        return file.toString().contains("-----BEGIN")
+                ? Optional.of(name + " has the content of a PEM file, expected its path")
+                : Optional.empty();
+    }
+
     private static <T> T load(String name, Path file, Loader<T> loader) {
+        problemOfPath(name, file).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
         try {
             return loader.load(Files.readAllBytes(file));
         } catch (IOException e) {

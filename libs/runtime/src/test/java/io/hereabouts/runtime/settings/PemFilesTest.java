@@ -146,6 +146,27 @@ class PemFilesTest {
         assertThat(presented(joined, joined)).containsExactly("CN=edge", "CN=issuer");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"(?m)^(?=-----BEGIN)", "(?m)^"})
+    void shouldSkipAnAuthorityThatIsCommentedOut(String commented) throws Exception {
+        String disabled = certificate("old", "old", "EC").replaceAll(commented, "# ");
+        Path file = Files.writeString(directory.resolve("ca.pem"), disabled + certificate("root", "root", "RSA"));
+
+        assertThat(PemFiles.certificates(Files.readAllBytes(file)))
+                .extracting(each -> each.getSubjectX500Principal().getName())
+                .containsExactly("CN=root");
+    }
+
+    @Test
+    void shouldNotRepeatAKeyThatIsGivenInPlaceOfItsPath() throws Exception {
+        Path content = Path.of(key("EC", "PKCS #8").replaceAll("\\R", " "));
+        Path chain = Files.writeString(directory.resolve("chain.pem"), certificate("edge", "edge", "EC"));
+
+        assertThatThrownBy(() -> PemFiles.identity("--cert", chain, "--key", content))
+                .hasMessage("--key has the content of a PEM file, expected its path")
+                .hasNoCause();
+    }
+
     @Test
     void shouldOrderTheChainAndPresentEachCertificateOnce() throws Exception {
         String own = certificate("edge", "issuer", "EC");
