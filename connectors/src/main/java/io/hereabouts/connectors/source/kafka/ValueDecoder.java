@@ -91,8 +91,11 @@ final class ValueDecoder {
     byte[] json(byte[] value, Headers headers) throws UndecodableException, ConnectorException, InterruptedException {
         Header header = headers.lastHeader(SCHEMA_HEADER);
         if (header != null && header.value() != null) {
-            // The serializer for JSON Schema then writes plain JSON, which needs no registry.
-            return registry == null && isJson(value)
+            // The serializer for JSON Schema then writes plain JSON, which needs no registry. A job that turns Avro
+            // into
+            // JSON may also have forwarded the header. A short value such as 7 can be both JSON and Avro.
+            boolean isObject = value.length > 0 && value[0] == '{';
+            return (isObject || registry == null) && isJson(value)
                     ? value
                     : format(SchemaId.ofHeader(header.value())).json(value, 0);
         }

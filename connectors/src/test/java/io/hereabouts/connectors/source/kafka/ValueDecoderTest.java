@@ -92,6 +92,14 @@ class ValueDecoderTest {
     }
 
     @Test
+    void shouldKeepAJsonObjectThatCarriesTheHeaderOfAnAvroRecord() throws Exception {
+        answer = new Answer(200, INT_SCHEMA);
+        byte[] value = "{\"speed\": 7}".getBytes(UTF_8);
+
+        assertThat(decoder.json(value, header(GUID))).isEqualTo(value);
+    }
+
+    @Test
     void shouldRefuseAMalformedHeader() {
         for (String hex : List.of("", "000007", "0100000007", "02" + GUID.substring(2))) {
             assertThatThrownBy(() -> decoder.json(new byte[] {42}, header(hex)))
