@@ -61,8 +61,9 @@ final class RetainedReader {
     private static final long RECENT_SLICE_BYTES = 16L << 20;
 
     /**
-     * The margin that is added to {@code edge.publish-timeout} to get the grace period: the longest expected delay
-     * between a publication and its record in the Kafka topic {@code retained}.
+     * The margin of the grace period, which is the longest expected delay between a publication and its record in the
+     * Kafka topic {@code retained}. That record can wait for {@code edge.publish-timeout} until a broker answers, and as
+     * long again to be stored.
      */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -114,7 +115,11 @@ final class RetainedReader {
         this.generations = generations;
         this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, metrics::ignored);
-        long graceMillis = config.edgeSettings().publishTimeout().plus(GRACE).toMillis();
+        long graceMillis = config.edgeSettings()
+                .publishTimeout()
+                .multipliedBy(2)
+                .plus(GRACE)
+                .toMillis();
         this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
         this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);
         this.partitions = reader.partitionsOf(config.topics().retained());

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -168,6 +169,9 @@ public final class EdgeProducer implements HealthCheck, AutoCloseable {
         private final Acknowledged done;
         private boolean hasWaited;
 
+        /** A producer that has failed for good can both throw for a record and call back for it. */
+        private final AtomicBoolean hasFailed = new AtomicBoolean();
+
         /** The thread that is in {@code send}. A callback on this thread means that the record was not accepted. */
         private @Nullable Thread sender;
 
@@ -251,6 +255,9 @@ public final class EdgeProducer implements HealthCheck, AutoCloseable {
 
         @Override
         public void fail(Exception failure) {
+            if (hasFailed.getAndSet(true)) {
+                return;
+            }
             loneRecords.end();
             health.failed(failure);
             done.acknowledged(-1, failure);

@@ -51,7 +51,6 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.rocksdb.Options;
 
 /**
  * Compares two edges with the {@link ReferenceBroker}. Clients subscribe, move and roam, entities enter and leave a
