@@ -224,6 +224,16 @@ public final class Browser implements AutoCloseable {
         driver.navigate().back();
     }
 
+    /** Presses a button until its dialog is open. A click can miss while other parts of the view load and move it. */
+    void pressForDialog(String within, String text) {
+        eventually(() -> {
+            if (!find("#dialog").isDisplayed()) {
+                press(within, text);
+            }
+            assertThat(find("#dialog").isDisplayed()).as("the dialog is open").isTrue();
+        });
+    }
+
     /**
      * Clicks the button, label, option or summary whose text begins with {@code text}, inside the element that
      * {@code within} selects.

@@ -91,14 +91,17 @@ class ConsoleEditingIT {
     @Test
     void shouldKeepAndCopyATopicFilterThatIsTypedWhileSubscribed() {
         openAs("admin", "Subscribe");
+        // The filter # would get the retained messages of other tests.
+        browser.type("#topic", "quiet/#");
+        browser.sees("#snippet", "quiet/#");
         browser.press("#subscription", "Subscribe");
         browser.sees("#live-status", "Subscribed");
 
         browser.find("#topic").sendKeys(Keys.HOME, "typed/");
-        browser.sees("#snippet", "typed/#");
+        browser.sees("#snippet", "typed/quiet/#");
         browser.sees("#no-messages", "Subscribe to see messages.");
         browser.press("#form", "enter");
-        assertThat(browser.find("#topic").getDomProperty("value")).isEqualTo("typed/#");
+        assertThat(browser.find("#topic").getDomProperty("value")).isEqualTo("typed/quiet/#");
     }
 
     @Test
@@ -371,6 +374,9 @@ class ConsoleEditingIT {
                         .hasSize(3));
         openAs("admin", "Operations");
         browser.resize(390, 800);
+        // The sections above the retained messages move them when they load.
+        browser.sees("#edges .good", "ready");
+        browser.sees("#clients", "retaining");
         browser.sees("#retained", "of no entity", "of door 1", "of door 2");
         assertThat(browser.evaluate("(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)"
                         + "(document.querySelector('nav'))"))
@@ -418,7 +424,7 @@ class ConsoleEditingIT {
     void shouldSayThatAClientWasDisconnected() {
         connect("unwanted");
         openAs("admin", "Operations");
-        browser.press("#clients", "unwanted");
+        browser.pressForDialog("#clients", "unwanted");
         browser.press("#dialog", "Disconnect");
 
         browser.sees("#operations", "Disconnected unwanted");

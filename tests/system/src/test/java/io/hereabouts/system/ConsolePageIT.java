@@ -143,12 +143,13 @@ class ConsolePageIT {
                     .toList();
             IntStream.range(10, 36).forEach(i -> all.get(0).subscribe("public/" + i, MqttQos.AT_MOST_ONCE));
             openAs("admin", "Operations");
+            browser.sees("#edges .good", "ready");
             browser.type("#client-search", "paged");
             browser.sees("#page", "1 to 25 of 26");
             browser.press("#operations", "Next");
             browser.sees("#clients", "paged/35");
             browser.press("#operations", "Previous");
-            browser.press("#clients", "paged/10");
+            browser.pressForDialog("#clients", "paged/10");
             browser.press("#dialog", "Next subscriptions");
             browser.sees("#dialog", "public/35");
             browser.press("#dialog", "Previous subscriptions");
@@ -173,6 +174,7 @@ class ConsolePageIT {
                 () -> assertThat(api.expect(200, "GET", "retained", "").findValuesAsText("topic"))
                         .contains("kept/1"));
         openAs("admin", "Operations");
+        browser.sees("#edges .good", "ready");
         browser.type("#retained-filter", "kept/+");
         browser.sees("#retained", "kept/one", MARKUP);
         browser.press("#retained", "Clear all that match kept/+");
@@ -1013,7 +1015,7 @@ class ConsolePageIT {
         openAs("admin", "Operations");
         browser.sees("#edges .good", "ready");
         browser.type("#client-search", "img");
-        browser.press("#clients", "<img");
+        browser.pressForDialog("#clients", "<img");
         browser.sees("#dialog", MARKUP, "guest", "public/news");
         browser.press("#dialog", "Why not?");
         browser.sees("#dialog .verdict", "Would be delivered");
