@@ -86,6 +86,8 @@ services:
       KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+      # Another router, resolver or tracker takes over from a killed one after this time. Kafka's default is 6 s.
+      KAFKA_GROUP_MIN_SESSION_TIMEOUT_MS: 3000
       # With -1, the operating system chooses the size of the socket buffers.
       KAFKA_SOCKET_SEND_BUFFER_BYTES: "-1"
       KAFKA_SOCKET_RECEIVE_BUFFER_BYTES: "-1"

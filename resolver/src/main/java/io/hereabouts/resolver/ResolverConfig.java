@@ -1,6 +1,7 @@
 package io.hereabouts.resolver;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
@@ -12,8 +13,8 @@ import java.util.List;
  *
  * @param threads the number of neighborhoods that are resolved at the same time for one user, at least 1
  * @param linger how long the slices of a neighborhood stay in Kafka after its last interest is withdrawn, not negative
- * @param sessionTimeout the time without a heartbeat of this resolver after which another resolver takes over, 1 s to 5
- *     min
+ * @param sessionTimeout the time without a heartbeat of this resolver after which another resolver takes over, at least
+ *     1 s
  * @param maxPending the number of unfinished requests at which the resolver pauses reading, at least 1
  * @param edgeExpiry the time without a heartbeat of an edge after which the edge's state is removed, at least 1 s
  * @param stuckAfter the CPU time that a thread may use without progress before the liveness check fails; should exceed
@@ -46,9 +47,8 @@ public record ResolverConfig(
         if (linger.isNegative()) {
             problems.add("neighborhood.linger is " + linger + ", expected 0 or more");
         }
-        if (sessionTimeout.compareTo(Duration.ofSeconds(1)) < 0
-                || sessionTimeout.compareTo(Duration.ofMinutes(5)) > 0) {
-            problems.add("resolver.session-timeout is " + sessionTimeout + ", expected PT1S to PT5M");
+        if (sessionTimeout.compareTo(Duration.ofSeconds(1)) < 0) {
+            problems.add("sessionTimeout is " + sessionTimeout + ", expected at least PT1S");
         }
         if (maxPending < 1) {
             problems.add("resolver.max-pending is " + maxPending + ", expected at least 1");
@@ -62,7 +62,7 @@ public record ResolverConfig(
     }
 
     /**
-     * Returns the default settings: 2 threads, a linger time of 1 min, a session timeout of 10 s, at most 10,000
+     * Returns the default settings: 2 threads, a linger time of 1 min, the {@link SessionTimeout}, at most 10,000
      * unfinished requests, and an edge expiry of 1 h. A thread counts as stuck after 1 min, and a position is recent
      * for 5 min.
      */
@@ -72,7 +72,7 @@ public record ResolverConfig(
                 topics,
                 2,
                 Duration.ofMinutes(1),
-                Duration.ofSeconds(10),
+                SessionTimeout.of(kafka),
                 10_000,
                 Duration.ofHours(1),
                 Duration.ofMinutes(1),

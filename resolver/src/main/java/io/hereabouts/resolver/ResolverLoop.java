@@ -11,6 +11,7 @@ import io.hereabouts.resolver.filters.ThreadWatchdog;
 import io.hereabouts.resolver.ownership.PartitionAssignment;
 import io.hereabouts.runtime.kafka.KafkaPing;
 import io.hereabouts.runtime.kafka.PerGeneration;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.ops.CriticalThreads;
 import io.hereabouts.runtime.ops.StallDetector;
@@ -138,12 +139,10 @@ final class ResolverLoop implements PerGeneration.Part {
 
     private static Map<String, Object> consumerSettings(ResolverConfig config) {
         Map<String, Object> settings = config.kafka().consumer("hereabouts-resolver");
-        int session = (int) config.sessionTimeout().toMillis();
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, config.group());
         settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
         settings.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, RangeAssignor.class.getName());
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, session);
-        settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, session / 4);
+        settings.putAll(SessionTimeout.consumerSettings(config.sessionTimeout()));
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
         return settings;

@@ -44,7 +44,7 @@ class ResolverConfigTest {
                 .hasMessageContainingAll(
                         "resolver.threads is 0",
                         "neighborhood.linger is PT-0.001S",
-                        "resolver.session-timeout is PT0.999S",
+                        "sessionTimeout is PT0.999S",
                         "resolver.max-pending is 0",
                         "edge.expiry is PT0.999S, expected at least PT1S");
     }

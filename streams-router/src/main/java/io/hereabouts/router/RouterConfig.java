@@ -1,6 +1,7 @@
 package io.hereabouts.router;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.time.Duration;
@@ -77,7 +78,7 @@ public record RouterConfig(
         return applicationId + topics.generation().suffix();
     }
 
-    /** Returns a builder with the defaults: one thread, a commit every second, and a session timeout of 10 s. */
+    /** Returns a builder with the defaults: one thread, a commit every second, and the {@link SessionTimeout}. */
     public static Builder builder(KafkaConnection kafka, TopicCatalogue topics) {
         return new Builder(kafka, topics);
     }
@@ -89,7 +90,7 @@ public record RouterConfig(
         private String applicationId;
         private int threads = 1;
         private Duration commitInterval = Duration.ofSeconds(1);
-        private Duration sessionTimeout = Duration.ofSeconds(10);
+        private Duration sessionTimeout;
         private Duration edgeCheckInterval = Duration.ofSeconds(5);
         /** The default is three heartbeat intervals, because an edge sends a heartbeat every 10 s. */
         private Duration edgeTimeout = Duration.ofSeconds(30);
@@ -98,6 +99,7 @@ public record RouterConfig(
             this.kafka = kafka;
             this.topics = topics;
             this.applicationId = topics.routerGroups();
+            this.sessionTimeout = SessionTimeout.of(kafka);
         }
 
         public Builder applicationId(String value) {

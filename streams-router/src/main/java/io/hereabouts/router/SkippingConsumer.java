@@ -77,7 +77,7 @@ class SkippingConsumer extends KafkaConsumer<byte[], byte[]> {
 
     /**
      * Closes the consumer, and always leaves the consumer group. Kafka Streams would keep a dead stream thread in the
-     * group, so its partitions would not be routed until the session timeout elapsed, which is 10 s by default.
+     * group, so its partitions would not be routed until the session timeout elapsed.
      */
     @Override
     public void close(CloseOptions options) {

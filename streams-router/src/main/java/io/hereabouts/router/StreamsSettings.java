@@ -1,5 +1,6 @@
 package io.hereabouts.router;
 
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import java.util.Map;
 import java.util.Properties;
@@ -36,10 +37,7 @@ final class StreamsSettings {
         // the duplicates. Transactions would only delay the deliveries.
         s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.AT_LEAST_ONCE);
 
-        long session = config.sessionTimeout().toMillis();
-        consumer(s, ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, (int) session);
-        // A router learns of a rebalance only through a heartbeat, so this interval adds to the failover time.
-        consumer(s, ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, Math.clamp(session / 4, 100, 500));
+        SessionTimeout.consumerSettings(config.sessionTimeout()).forEach((key, value) -> consumer(s, key, value));
         consumer(s, ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 2_000);
         // The consumer returns all fetched records of one partition before those of the next. With a backlog, for
         // example after a failover, a partition waits for this many bytes of every other partition.

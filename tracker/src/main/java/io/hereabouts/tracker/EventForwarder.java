@@ -64,10 +64,8 @@ final class EventForwarder implements TopicFollower.Task {
         this.topics = topics;
         this.status = status;
         this.metrics = metrics;
-        Map<String, Object> settings = kafka.committedConsumer("hereabouts-tracker-events");
-        settings.put(ConsumerConfig.GROUP_ID_CONFIG, topics.eventForwarderGroup());
+        Map<String, Object> settings = kafka.groupConsumer("hereabouts-tracker-events", topics.eventForwarderGroup());
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, kafka.sessionTimeoutMillis());
         settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 1_000);
         this.reader = TopicReader.open(settings);
         reader.consumer().subscribe(List.of(topics.events()));

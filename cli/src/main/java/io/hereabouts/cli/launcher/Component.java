@@ -203,7 +203,8 @@ public final class Component implements AutoCloseable {
 
     private void startOnKafka(Kind kind, Wiring wiring) throws Exception {
         Wiring existing = awaitKafka(wiring);
-        Services services = services(existing);
+        // An edge is in no consumer group.
+        Services services = services(kind == Kind.EDGE ? existing : existing.forFailover());
         Optional<PostgisMove> move = kind == Kind.CONSOLE
                 ? Optional.of(new PostgisMove(existing, /* ownsKafka= */ false, waits))
                 : Optional.empty();

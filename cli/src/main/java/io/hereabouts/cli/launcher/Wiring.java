@@ -13,6 +13,7 @@ import io.hereabouts.rules.store.RulesMonitor;
 import io.hereabouts.rules.store.RulesStatus;
 import io.hereabouts.rules.store.RulesStore;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.runtime.release.ReleasesTopic;
 import io.hereabouts.runtime.settings.InvalidDocumentException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
@@ -73,6 +74,11 @@ public record Wiring(
     /** Returns the same configurations for the Kafka topics that {@link ExistingTopics} has found. */
     public Wiring with(TopicCatalogue existing) throws InvalidSettingsException {
         return of(settings, kafka, existing);
+    }
+
+    /** Returns the same configurations with the session timeout of {@link SessionTimeout#forFailover}. */
+    Wiring forFailover() throws InvalidSettingsException, InterruptedException {
+        return of(settings, SessionTimeout.forFailover(kafka), topics);
     }
 
     static Wiring of(StackSettings settings, KafkaConnection kafka, TopicCatalogue topics)
@@ -172,7 +178,7 @@ public record Wiring(
         return RouterConfig.builder(kafka, topics)
                 .threads(settings.threads())
                 .commitInterval(settings.commitInterval())
-                .sessionTimeout(settings.sessionTimeout())
+                .sessionTimeout(settings.sessionTimeout().orElse(SessionTimeout.of(kafka)))
                 .edgeTimeout(settings.edgeTimeout())
                 .build();
     }

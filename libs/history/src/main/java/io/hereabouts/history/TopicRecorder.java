@@ -88,9 +88,7 @@ final class TopicRecorder implements TopicFollower.Task, ConsumerRebalanceListen
         this.topic = topic;
         this.isSuperseded = isSuperseded;
         this.monitor = monitor;
-        Map<String, Object> settings = config.kafka().committedConsumer(monitor.clientId());
-        settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic.group());
-        settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, config.kafka().sessionTimeoutMillis());
+        Map<String, Object> settings = config.kafka().groupConsumer(monitor.clientId(), topic.group());
         settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_BATCH_BYTES);
         // Few large fetches take less CPU time away from deliveries than many small fetches.
         settings.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, topic.isEvents() ? 1 : 1 << 20);

@@ -212,9 +212,7 @@ class Cluster extends TestStack {
     final ChildProcess startTrackerToKill(String... settings) {
         return add(jvm("tracker", settings)
                 .settings(Map.of(
-                        "data", directory.resolve("victim"),
-                        "kafka.settings.consumer.session.timeout.ms", 4_000,
-                        "kafka.settings.consumer.heartbeat.interval.ms", 500))
+                        "data", directory.resolve("victim"), "kafka.settings.consumer.session.timeout.ms", 4_000))
                 .start());
     }
 
@@ -236,13 +234,23 @@ class Cluster extends TestStack {
 
     final Map<String, String> settingsByKey(String... more) {
         Map<String, String> settings = new HashMap<>(Map.of(
-                "kafka.bootstrap-servers", kafka.bootstrapServers(),
-                "topics.prefix", topics.prefix(),
-                "topics.partitions", String.valueOf(topics.partitions()),
-                "data", directory.resolve("data").toString(),
-                "mqtt.port", "0",
-                "http.port", "0",
-                "console.port", "0"));
+                "kafka.bootstrap-servers",
+                kafka.bootstrapServers(),
+                // Many stacks share the cores and the broker, and a pause of theirs must not cause a failover.
+                "kafka.settings.consumer.session.timeout.ms",
+                "10000",
+                "topics.prefix",
+                topics.prefix(),
+                "topics.partitions",
+                String.valueOf(topics.partitions()),
+                "data",
+                directory.resolve("data").toString(),
+                "mqtt.port",
+                "0",
+                "http.port",
+                "0",
+                "console.port",
+                "0"));
         settings.putAll(ParentProcess.parseSettings(List.of(more)));
         return settings;
     }

@@ -93,10 +93,8 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
         this.transport = transport;
         this.monitor = monitor;
         this.tests = new TopicPartition(settings.topics().webhookTests(), 0);
-        Map<String, Object> kafka =
-                settings.kafka().committedConsumer("hereabouts-webhook-" + rule.name() + "-" + since);
-        kafka.put(ConsumerConfig.GROUP_ID_CONFIG, webhook.group(settings.topics()));
-        kafka.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, settings.kafka().sessionTimeoutMillis());
+        Map<String, Object> kafka = settings.kafka()
+                .groupConsumer("hereabouts-webhook-" + rule.name() + "-" + since, webhook.group(settings.topics()));
         kafka.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 500);
         kafka.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_BYTES);
         kafka.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, MAX_BYTES / 4);

@@ -7,6 +7,7 @@ import io.hereabouts.connectors.UserCluster;
 import io.hereabouts.connectors.source.KafkaPublications;
 import io.hereabouts.runtime.kafka.ConsumerLag;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.Dependency;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaSource implements Connector, TopicFollower.Task {
 
-    private static final int SESSION_TIMEOUT_MILLIS = 10_000;
     private static final int MAX_PACED_BATCH = 1_000;
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -104,13 +104,11 @@ final class KafkaSource implements Connector, TopicFollower.Task {
             StackSettings settings,
             TopicCatalogue topics,
             MeterRegistry metrics)
-            throws InvalidSettingsException {
+            throws InvalidSettingsException, InterruptedException {
         String topic = config.topic().name();
         String group = config.topic().cluster() == null ? topics.sourceGroups(topic) + config.id() : config.id();
-        Map<String, Object> consumer = cluster.connection().committedConsumer(OtherMappings.clientId(config.mapping()));
-        consumer.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        // If a source is killed, its partitions are assigned to the other sources only after this timeout.
-        consumer.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MILLIS);
+        Map<String, Object> consumer = SessionTimeout.forFailover(cluster.connection())
+                .groupConsumer(OtherMappings.clientId(config.mapping()), group);
         if (config.rate() > 0) {
             consumer.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(config.rate(), MAX_PACED_BATCH));
         }

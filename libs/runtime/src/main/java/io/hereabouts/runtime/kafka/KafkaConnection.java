@@ -136,12 +136,19 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
     }
 
     /**
-     * Returns the {@code session.timeout.ms} of the consumers of trackers, recorders and webhooks: 10 s, unless the
-     * settings have {@code consumer.session.timeout.ms}. If a process is killed, its partitions are assigned to other
-     * processes only after this time, so Kafka's default of 45 s would be too long.
+     * Returns the settings of {@link #committedConsumer} for a member of a consumer group, which has the
+     * {@link SessionTimeout} of all groups.
      */
+    public Map<String, Object> groupConsumer(String clientId, String group) {
+        Map<String, Object> c = committedConsumer(clientId);
+        c.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+        c.putAll(SessionTimeout.consumerSettings(SessionTimeout.of(this)));
+        return c;
+    }
+
+    /** Returns the {@link SessionTimeout} as the value of {@code session.timeout.ms}. */
     public String sessionTimeoutMillis() {
-        return settings.getOrDefault("consumer." + ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, "10000");
+        return String.valueOf(SessionTimeout.of(this).toMillis());
     }
 
     private Map<String, Object> only(String prefix) {

@@ -1,6 +1,7 @@
 package io.hereabouts.runtime.settings;
 
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.runtime.ops.OpsAddress;
 import io.hereabouts.schemas.descriptor.DescriptorLimits;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
@@ -176,7 +177,9 @@ public final class Settings {
             all.putIfAbsent(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, "false");
         }
         try {
-            return new KafkaConnection(bootstrapServers, all);
+            KafkaConnection kafka = new KafkaConnection(bootstrapServers, all);
+            var _ = SessionTimeout.of(kafka);
+            return kafka;
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingsException(List.of(String.valueOf(e.getMessage())));
         }

@@ -468,8 +468,8 @@ public interface StackSettings {
         @WithDefault("1s")
         Duration commitInterval();
 
-        @WithDefault("10s")
-        Duration sessionTimeout();
+        /** The session timeout of the routers alone. If absent, they have that of all consumer groups. */
+        Optional<Duration> sessionTimeout();
 
         /**
          * The time without a heartbeat after which an edge no longer gets the publications of a shared subscription

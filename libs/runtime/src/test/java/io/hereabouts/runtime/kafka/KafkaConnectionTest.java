@@ -28,13 +28,4 @@ class KafkaConnectionTest {
                 .containsEntry("receive.buffer.bytes", -1);
         assertThat(kafka.consumer("c")).containsEntry("receive.buffer.bytes", "2000");
     }
-
-    @Test
-    void shouldTakeTheSessionTimeoutOnlyFromTheSettingsForConsumers() {
-        assertThat(new KafkaConnection("kafka:9092", Map.of("session.timeout.ms", "45000")).sessionTimeoutMillis())
-                .isEqualTo("10000");
-        assertThat(new KafkaConnection("kafka:9092", Map.of("consumer.session.timeout.ms", "6000"))
-                        .sessionTimeoutMillis())
-                .isEqualTo("6000");
-    }
 }
