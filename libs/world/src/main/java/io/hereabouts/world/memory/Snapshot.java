@@ -3,52 +3,52 @@ package io.hereabouts.world.memory;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
+import io.hereabouts.model.layered.LayeredMap;
 import io.hereabouts.model.neighborhood.Stage;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldView;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
 /**
- * One version of an in-memory world model. Applying a change set copies the map of ids, and shares the indexes of all
- * unchanged categories. That takes O(n) in the number of entities, about a millisecond for 100,000. Immutable and
- * thread-safe.
+ * One version of an in-memory world model. Versions share the indexes of all unchanged categories, and most of the
+ * other indexes. Immutable and thread-safe.
  */
 final class Snapshot implements WorldView<RuntimeException> {
 
-    static final Snapshot EMPTY = new Snapshot(0, Map.of(), new TreeMap<>());
+    static final Snapshot EMPTY = new Snapshot(0, LayeredMap.of(List.of(), PhysicalEntity::id), new TreeMap<>());
 
     private final long version;
-    private final Map<EntityId, PhysicalEntity> byId;
+    private final LayeredMap<EntityId, PhysicalEntity> byId;
     private final NavigableMap<Category, CategoryIndex> byCategory;
 
     private Snapshot(
-            long version, Map<EntityId, PhysicalEntity> byId, NavigableMap<Category, CategoryIndex> byCategory) {
+            long version, LayeredMap<EntityId, PhysicalEntity> byId, NavigableMap<Category, CategoryIndex> byCategory) {
         this.version = version;
         this.byId = byId;
         this.byCategory = byCategory;
     }
 
     Snapshot with(ChangeSet changes, long version) {
-        Map<EntityId, PhysicalEntity> ids = new HashMap<>(byId);
+        List<PhysicalEntity> removed = byId.getAll(changes.deletes());
+        removed.addAll(byId.getAll(changes.upserts().keySet()));
         Map<Category, Change> changed = new HashMap<>();
-        for (EntityId id : changes.deletes()) {
-            noteRemoved(ids.remove(id), changed);
+        for (PhysicalEntity old : removed) {
+            old.categories()
+                    .forEach(c -> changed.computeIfAbsent(c, x -> new Change())
+                            .removed
+                            .add(old));
         }
         for (PhysicalEntity entity : changes.upserts().values()) {
-            noteRemoved(ids.put(entity.id(), entity), changed);
             entity.categories()
                     .forEach(c ->
                             changed.computeIfAbsent(c, x -> new Change()).added.add(entity));
@@ -63,21 +63,12 @@ final class Snapshot implements WorldView<RuntimeException> {
                 categories.put(category, index);
             }
         });
-        return new Snapshot(version, ids, categories);
-    }
-
-    private static void noteRemoved(@Nullable PhysicalEntity old, Map<Category, Change> changed) {
-        if (old != null) {
-            old.categories()
-                    .forEach(c -> changed.computeIfAbsent(c, x -> new Change())
-                            .removed
-                            .add(old));
-        }
+        return new Snapshot(version, byId.with(changes.upserts().values(), removed), categories);
     }
 
     @Override
     public void named(Stage stage, Sink each) throws UnresolvableException {
-        emit(stage.named().stream().map(byId::get).filter(Objects::nonNull).toList(), each);
+        emit(byId.getAll(stage.named()), each);
     }
 
     @Override
@@ -125,7 +116,7 @@ final class Snapshot implements WorldView<RuntimeException> {
         return selectedBy(List.of(category)).stream().anyMatch(CategoryIndex::hasGeometry);
     }
 
-    Collection<PhysicalEntity> entities() {
+    Stream<PhysicalEntity> entities() {
         return byId.values();
     }
 
@@ -149,6 +140,6 @@ final class Snapshot implements WorldView<RuntimeException> {
     /** The entities that a change set adds to and removes from one category. */
     private static final class Change {
         private final List<PhysicalEntity> added = new ArrayList<>();
-        private final Set<PhysicalEntity> removed = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final List<PhysicalEntity> removed = new ArrayList<>();
     }
 }
