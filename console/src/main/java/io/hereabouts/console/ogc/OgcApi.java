@@ -117,8 +117,7 @@ public final class OgcApi {
     }
 
     private SortedMap<String, FeatureCollection> categories() throws WorldUnavailableException {
-        return world.recent()
-                .derived(Categories.class, all -> new Categories(CategoryCollection.allOf(all)))
+        return world.derived(Categories.class, all -> new Categories(CategoryCollection.allOf(all)))
                 .byId();
     }
 

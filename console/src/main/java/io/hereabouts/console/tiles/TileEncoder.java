@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import org.locationtech.jts.algorithm.locate.SimplePointInAreaLocator;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
@@ -59,6 +59,12 @@ final class TileEncoder {
             return dimension == 2 && (size() >= MIN_UNNAMED_LABEL_SIZE || WorldIndex.name(entity) != null);
         }
     }
+
+    /** Areas, lines and points, each from the largest. The id makes a tile independent of the index's order. */
+    private static final Comparator<Candidate> DRAWING_ORDER = Comparator.comparingInt(Candidate::dimension)
+            .thenComparingDouble(Candidate::size)
+            .reversed()
+            .thenComparing(candidate -> candidate.entity().id());
 
     private record Cell(Category category, long column, long row) {}
 
@@ -120,32 +126,32 @@ final class TileEncoder {
                                 tile.toPixels(entity.geometry().getEnvelopeInternal())))
                         .filter(candidate -> candidate.dimension() == 0 || candidate.size() > TOLERANCE)
                         .ifPresent(candidates::add));
-        candidates.sort(Comparator.comparingInt(Candidate::dimension)
-                .thenComparingDouble(Candidate::size)
-                .reversed());
         return candidates;
     }
 
     /**
      * Reduces the candidates to at most {@link #MAX_FEATURES}. Among the entities that are smaller than a grid cell,
      * only the largest of each category in each cell is kept, and the grid is coarsened until few enough remain. Dense
-     * areas thus lose entities, while isolated entities and rare categories stay visible.
+     * areas thus lose entities, while isolated entities and rare categories stay visible. The result is in
+     * drawing order.
      */
     private static List<Candidate> thinned(List<Candidate> candidates) {
         List<Candidate> kept = candidates;
         for (double side = 1; kept.size() > MAX_FEATURES && side < Tile.PIXELS; side *= Math.sqrt(2)) {
-            Set<Cell> taken = new HashSet<>();
+            Map<Cell, Candidate> largest = new HashMap<>();
             kept = new ArrayList<>();
             for (Candidate each : candidates) {
-                Coordinate center = each.pixels().centre();
-                if (each.size() > side
-                        || taken.add(
-                                new Cell(each.category(), Math.round(center.x / side), Math.round(center.y / side)))) {
+                if (each.size() > side) {
                     kept.add(each);
+                } else {
+                    Coordinate center = each.pixels().centre();
+                    Cell cell = new Cell(each.category(), Math.round(center.x / side), Math.round(center.y / side));
+                    largest.merge(cell, each, BinaryOperator.minBy(DRAWING_ORDER));
                 }
             }
+            kept.addAll(largest.values());
         }
-        return kept.subList(0, Math.min(kept.size(), MAX_FEATURES));
+        return kept.stream().sorted(DRAWING_ORDER).limit(MAX_FEATURES).toList();
     }
 
     private static Geometry feature(Geometry clipped, Candidate candidate) {

@@ -129,11 +129,11 @@ public final class EntitiesApi {
         Paging paging = Paging.parse(request.parameters(), DEFAULT_LIMIT);
         WorldIndex index = indexed.recent();
         if (text.isBlank()) {
-            Page<Match> page = paging.page(
-                    index.entities().stream(), each -> each.id().value(), each -> match(each, text), Request.JSON);
-            return new Matches(index.entities().size(), page.items(), page.next());
+            Page<Match> page =
+                    paging.page(index.entities(), each -> each.id().value(), each -> match(each, text), Request.JSON);
+            return new Matches(index.size(), page.items(), page.next());
         }
-        List<EntitySearch.Result> found = index.search().find(text);
+        List<EntitySearch.Result> found = index.search(text);
         Page<Match> page = paging.page(
                 found.stream(), EntitySearch.Result::sortKey, each -> match(each.entity(), text), Request.JSON);
         return new Matches(found.size(), page.items(), page.next());
@@ -181,7 +181,8 @@ public final class EntitiesApi {
     private Places clusters(Request request) throws WorldUnavailableException {
         Optional<Category> category = Optional.ofNullable(request.parameters().get("category"))
                 .map(path -> Request.parsed("category", () -> Category.of(path)));
-        List<Clusters.Cluster> clusters = Clusters.of(indexed.recent().entities().stream()
+        List<Clusters.Cluster> clusters = Clusters.of(indexed.recent()
+                .entities()
                 .filter(entity ->
                         entity.hasGeometry() && category.map(entity::isA).orElse(true))
                 .map(entity -> entity.geometry().getEnvelopeInternal())

@@ -4,6 +4,7 @@ import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -15,11 +16,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A text search over the ids, display names, categories and property values of entities. Case and diacritics are
- * ignored: {@code neukolln} and {@code NEUKOELLN} both find "Neukölln". The texts are normalized once, and each search
- * scans them in O(n). Immutable.
+ * ignored: {@code neukolln} and {@code NEUKOELLN} both find "Neukölln". The texts are normalized once. A search reads only
+ * the blocks of entities that may have every trigram (three consecutive characters) of its words. Immutable.
  */
 public final class EntitySearch {
 
@@ -27,8 +29,13 @@ public final class EntitySearch {
     private static final Map<Character, String> PLAIN = Map.of(
             'ß', "ss", 'æ', "ae", 'œ', "oe", 'ø', "o", 'ł', "l", 'đ', "d", 'ð', "d", 'þ', "th", 'ı', "i", 'ς', "σ");
 
+    /** With these two sizes, the trigrams take at most 32 bytes for each entity. */
+    private static final int BLOCK_ENTRIES = 32;
+
+    private static final int TRIGRAM_HASH_BITS = 13;
+
     /** The quality of a match, from best to worst. */
-    enum Rank {
+    public enum Rank {
         EQUAL_ID,
         EQUAL_NAME,
         START_OF_WORDS,
@@ -38,7 +45,12 @@ public final class EntitySearch {
     }
 
     /** An entity that a search has found. */
-    record Result(PhysicalEntity entity, Rank rank) {
+    public record Result(PhysicalEntity entity, Rank rank) {
+
+        /** The order of the results of a search, if the index got its entities sorted by id. */
+        static final Comparator<Result> ORDER = Comparator.comparing(Result::rank)
+                .thenComparingInt(result -> -result.entity.geometry().getDimension())
+                .thenComparing(result -> result.entity.id());
 
         /** Returns a key that ascends along the results of a search, if the index got its entities sorted by id. */
         @SuppressWarnings("EnumOrdinal") // The order of the ranks is their meaning.
@@ -119,6 +131,9 @@ public final class EntitySearch {
 
     private final List<Entry> entries;
 
+    /** The numbers of the blocks of entries that have a trigram, by the trigram's hash; null if no block has one. */
+    private final @Nullable BitSet[] blocksByTrigram = new BitSet[1 << TRIGRAM_HASH_BITS];
+
     /**
      * Builds the search index.
      *
@@ -131,6 +146,44 @@ public final class EntitySearch {
                 .computeIfAbsent(entity.geometry().getDimension(), _ -> new ArrayList<>())
                 .add(Entry.of(entity)));
         this.entries = byDimension.values().stream().flatMap(List::stream).toList();
+        for (int i = 0; i < entries.size(); i++) {
+            addTrigrams(entries.get(i).names(), i / BLOCK_ENTRIES);
+            addTrigrams(entries.get(i).others(), i / BLOCK_ENTRIES);
+        }
+    }
+
+    private void addTrigrams(String text, int block) {
+        for (int at = 0; at + 3 <= text.length(); at++) {
+            int hash = trigramHash(text, at);
+            BitSet blocks = blocksByTrigram[hash];
+            if (blocks == null) {
+                blocks = new BitSet();
+                blocksByTrigram[hash] = blocks;
+            }
+            blocks.set(block);
+        }
+    }
+
+    private static int trigramHash(String text, int at) {
+        long trigram = (long) text.charAt(at) << 32 | (long) text.charAt(at + 1) << 16 | text.charAt(at + 2);
+        // Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
+        return (int) ((trigram * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - TRIGRAM_HASH_BITS));
+    }
+
+    /** Returns the numbers of the blocks that may contain all words. A word of one or two characters rules out none. */
+    private BitSet candidateBlocks(List<String> words) {
+        BitSet candidates = new BitSet();
+        candidates.set(0, Math.ceilDiv(entries.size(), BLOCK_ENTRIES));
+        for (String word : words) {
+            for (int at = 0; at + 3 <= word.length(); at++) {
+                BitSet blocks = blocksByTrigram[trigramHash(word, at)];
+                if (blocks == null) {
+                    return new BitSet();
+                }
+                candidates.and(blocks);
+            }
+        }
+        return candidates;
     }
 
     /**
@@ -140,12 +193,15 @@ public final class EntitySearch {
     List<Result> find(String text) {
         Query query = new Query(text);
         SortedMap<Rank, List<Result>> byRank = new TreeMap<>();
-        for (Entry entry : entries) {
-            Rank rank = query.rank(entry);
-            if (rank != Rank.NONE) {
-                byRank.computeIfAbsent(rank, _ -> new ArrayList<>()).add(new Result(entry.entity(), rank));
+        candidateBlocks(query.words).stream().forEach(block -> {
+            int first = block * BLOCK_ENTRIES;
+            for (Entry entry : entries.subList(first, Math.min(entries.size(), first + BLOCK_ENTRIES))) {
+                Rank rank = query.rank(entry);
+                if (rank != Rank.NONE) {
+                    byRank.computeIfAbsent(rank, _ -> new ArrayList<>()).add(new Result(entry.entity(), rank));
+                }
             }
-        }
+        });
         return byRank.values().stream().flatMap(List::stream).toList();
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.MvtReader;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.TagKeyValueMapConverter;
 import io.github.sebasbaumh.mapbox.vectortile.adapt.jts.model.JtsLayer;
+import io.hereabouts.console.world.EditedWorld;
+import io.hereabouts.console.world.IndexedWorld;
 import io.hereabouts.console.world.WorldIndex;
 import io.hereabouts.model.entity.Category;
 import io.hereabouts.model.entity.EntityId;
@@ -30,6 +32,24 @@ class TileEncoderTest {
             new GeometryFactory().toGeometry(new Envelope(-10, 20, -10, 20)),
             new TreeSet<>(List.of(Category.of("amenity/school"), Category.of("building/yes"))),
             new EntityProperties(Map.of("name", "Hill School")));
+
+    @Test
+    void shouldEncodeTheSameTileAfterEditsAsFromANewIndex() throws Exception {
+        EditedWorld edited = new EditedWorld(1, TileEncoder.MAX_FEATURES + 1_000);
+        IndexedWorld indexed = new IndexedWorld(edited.model(), Long.MAX_VALUE);
+        indexed.recent();
+        for (int edits = 0; edits < 100; edits++) {
+            edited.edit();
+        }
+        indexed.changed();
+
+        // The first tile has too many entities, so it is thinned.
+        for (Tile tile : List.of(new Tile(3, 4, 3), new Tile(10, 513, 510))) {
+            assertThat(TileEncoder.encode(indexed.recent(), tile, Set.of()))
+                    .hasSizeGreaterThan(1_000)
+                    .isEqualTo(TileEncoder.encode(edited.newIndex(), tile, Set.of()));
+        }
+    }
 
     @Test
     void shouldLabelAnAreaOnceWhenItSpansSeveralTiles() throws IOException {

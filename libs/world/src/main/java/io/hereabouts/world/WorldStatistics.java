@@ -2,9 +2,13 @@ package io.hereabouts.world;
 
 import io.hereabouts.model.entity.PhysicalEntity;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
 /**
@@ -22,6 +26,41 @@ public record WorldStatistics(
         Map<String, Long> byGeometryType,
         List<Double> boundingBox) {
 
+    /**
+     * Returns the statistics after a change.
+     *
+     * @param all the entities after the change; read only if the bounding box may have shrunk
+     */
+    public WorldStatistics with(
+            Collection<PhysicalEntity> added,
+            Collection<PhysicalEntity> removed,
+            Supplier<Stream<PhysicalEntity>> all) {
+        Counter counter = new Counter();
+        counter.entities = entities;
+        counter.vertices = vertices;
+        counter.byCategory.putAll(byCategory);
+        counter.byGeometryType.putAll(byGeometryType);
+        removed.forEach(entity -> counter.count(entity, -1));
+        if (removed.stream().anyMatch(this::isAtBorder)) {
+            all.get()
+                    .forEach(entity ->
+                            counter.box.expandToInclude(entity.geometry().getEnvelopeInternal()));
+        } else if (!boundingBox.isEmpty()) {
+            counter.box.init(boundingBox.get(0), boundingBox.get(2), boundingBox.get(1), boundingBox.get(3));
+        }
+        added.forEach(counter::add);
+        return counter.statistics();
+    }
+
+    private boolean isAtBorder(PhysicalEntity entity) {
+        Envelope box = entity.geometry().getEnvelopeInternal();
+        return !box.isNull()
+                && (box.getMinX() <= boundingBox.get(0)
+                        || box.getMinY() <= boundingBox.get(1)
+                        || box.getMaxX() >= boundingBox.get(2)
+                        || box.getMaxY() >= boundingBox.get(3));
+    }
+
     /** An accumulator that counts entities to build {@link WorldStatistics}. Not thread-safe. */
     public static final class Counter {
 
@@ -32,12 +71,23 @@ public record WorldStatistics(
         private long vertices;
 
         public void add(PhysicalEntity entity) {
-            entities++;
-            vertices += entity.geometry().getNumPoints();
-            entity.categories().forEach(category -> byCategory.merge(category.path(), 1L, Long::sum));
-            byGeometryType.merge(
-                    entity.hasGeometry() ? entity.geometry().getGeometryType() : "none (moving)", 1L, Long::sum);
+            count(entity, 1);
             box.expandToInclude(entity.geometry().getEnvelopeInternal());
+        }
+
+        /** @param step 1 to add the entity, or -1 to remove it */
+        private void count(PhysicalEntity entity, long step) {
+            entities += step;
+            vertices += step * entity.geometry().getNumPoints();
+            entity.categories().forEach(category -> byCategory.merge(category.path(), step, Counter::sumUnlessZero));
+            byGeometryType.merge(
+                    entity.hasGeometry() ? entity.geometry().getGeometryType() : "none (moving)",
+                    step,
+                    Counter::sumUnlessZero);
+        }
+
+        private static @Nullable Long sumUnlessZero(long count, long step) {
+            return count + step == 0 ? null : count + step;
         }
 
         /** Returns a snapshot of the statistics so far. */
