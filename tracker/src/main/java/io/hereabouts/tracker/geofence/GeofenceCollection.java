@@ -11,6 +11,8 @@ import io.hereabouts.model.geofence.PackedFenceIndex;
 import io.hereabouts.model.geofence.Polygons;
 import io.hereabouts.model.geofence.StageArea;
 import io.hereabouts.model.geometry.NearBoxes;
+import io.hereabouts.model.layered.LayeredIndex;
+import io.hereabouts.model.layered.LayeredMap;
 import io.hereabouts.model.neighborhood.Condition;
 import io.hereabouts.model.neighborhood.Quantifier;
 import io.hereabouts.model.neighborhood.Relation;
@@ -18,11 +20,15 @@ import io.hereabouts.rules.event.CollectionRule;
 import io.hereabouts.schemas.avro.StateFix;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -32,7 +38,7 @@ import org.locationtech.jts.geom.Polygonal;
 
 /**
  * The geofences of one collection in one version of the world model, with a spatial index. All tasks of a tracker share
- * an instance. Immutable and thread-safe.
+ * an instance, and versions that differ little share most of their memory. Immutable and thread-safe.
  */
 public final class GeofenceCollection {
 
@@ -150,23 +156,57 @@ public final class GeofenceCollection {
         }
     }
 
-    private final CollectionRule rule;
-    private final Map<String, Member> members = new HashMap<>();
-    private final PackedFenceIndex<Member> index;
+    private static final Comparator<Member> BY_ID = Comparator.comparing(Member::id);
 
-    public GeofenceCollection(CollectionRule rule, Collection<Member> members) {
+    private final CollectionRule rule;
+    private final LayeredMap<String, Member> members;
+    private final LayeredIndex<Member, PackedFenceIndex<Member>> index;
+
+    /** Indexes geofences with distinct ids. The caller must not change the list afterward. */
+    public GeofenceCollection(CollectionRule rule, List<Member> members) {
+        this(
+                rule,
+                LayeredMap.of(members, Member::id),
+                LayeredIndex.of(members, layer -> new PackedFenceIndex<>(layer, Member::boxes)));
+    }
+
+    private GeofenceCollection(
+            CollectionRule rule,
+            LayeredMap<String, Member> members,
+            LayeredIndex<Member, PackedFenceIndex<Member>> index) {
         this.rule = rule;
-        members.forEach(member -> this.members.put(member.id, member));
-        this.index = new PackedFenceIndex<>(this.members.values(), Member::boxes);
+        this.members = members;
+        this.index = index;
+        // Builds the index now, so that no fix has to wait for it.
+        var _ = index.indexes();
+    }
+
+    /**
+     * Returns a collection with the given geofences removed, and then added.
+     *
+     * @param removed results of {@link #members(Collection)}, which must include those with the ids of the added ones
+     */
+    public GeofenceCollection with(List<Member> added, List<Member> removed) {
+        return new GeofenceCollection(rule, members.with(added, removed), index.with(added, removed));
+    }
+
+    /** Returns the geofences with the given ids, and skips unknown ids. */
+    public List<Member> members(Collection<String> ids) {
+        return members.getAll(ids);
+    }
+
+    /** Returns all geofences, in no particular order. */
+    public Stream<Member> members() {
+        return members.values();
     }
 
     CollectionRule rule() {
         return rule;
     }
 
-    /** Returns the entity ids of the geofences. The caller must not change the set. */
+    /** Returns the entity ids of the geofences. */
     public Set<String> ids() {
-        return members.keySet();
+        return members.keys();
     }
 
     int size() {
@@ -181,10 +221,9 @@ public final class GeofenceCollection {
     /** Returns at least the geofences whose visits a fix would continue, because it is within their hysteresis. */
     List<Member> near(StateFix fix) {
         double tolerance = Math.max(rule.detection().hysteresis(), fix.getAccuracy());
-        List<Member> near = new ArrayList<>();
-        NearBoxes.around(new Envelope(fix.getLon(), fix.getLon(), fix.getLat(), fix.getLat()), tolerance)
-                .forEach(box -> index.forEachCandidate(box, near::add));
-        return near;
+        List<Envelope> boxes =
+                NearBoxes.around(new Envelope(fix.getLon(), fix.getLon(), fix.getLat(), fix.getLat()), tolerance);
+        return search((layer, each) -> boxes.forEach(box -> layer.forEachCandidate(box, each)));
     }
 
     /**
@@ -194,12 +233,19 @@ public final class GeofenceCollection {
      * @param origin the previous location; null if no straight line from there can be assumed
      */
     List<Member> candidates(@Nullable Location origin, Location location) {
-        List<Member> candidates = new ArrayList<>();
-        if (origin != null && rule.detection().events().contains(Event.CROSS)) {
-            index.forEachCandidate(origin, location, candidates::add);
-        } else {
-            index.forEachCandidate(location, candidates::add);
+        return origin != null && rule.detection().events().contains(Event.CROSS)
+                ? search((layer, each) -> layer.forEachCandidate(origin, location, each))
+                : search((layer, each) -> layer.forEachCandidate(location, each));
+    }
+
+    /** Returns a new list, which is sorted by id so that it does not depend on the order of earlier changes. */
+    private List<Member> search(BiConsumer<PackedFenceIndex<Member>, Consumer<Member>> query) {
+        List<Member> found = new ArrayList<>();
+        Consumer<Member> add = index.skippingDeleted(found::add);
+        for (PackedFenceIndex<Member> layer : index.indexes()) {
+            query.accept(layer, add);
         }
-        return candidates;
+        found.sort(BY_ID);
+        return found;
     }
 }

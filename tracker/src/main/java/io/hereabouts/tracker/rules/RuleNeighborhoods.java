@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,17 @@ final class RuleNeighborhoods<T> {
 
         Members<T> load(WorldModel world, Resolution resolution, Update<T> update)
                 throws UnresolvableException, WorldUnavailableException;
+
+        /**
+         * Applies changes to the members without resolving the whole neighborhood, whose footprint must stay the same.
+         * Returns empty if that is not possible, and the neighborhood is then resolved and loaded again.
+         *
+         * @param free the number of members that the other rules leave
+         */
+        default Optional<Members<T>> patch(WorldModel world, T before, List<WorldChange> changes, int free)
+                throws WorldUnavailableException {
+            return Optional.empty();
+        }
 
         /** Returns whether a change may affect the loaded members, although it does not affect the descriptor. */
         default boolean isTouched(T members, WorldChange change) {
@@ -146,16 +158,21 @@ final class RuleNeighborhoods<T> {
     private Attempt<T> resolve(
             String name, Definition<T> definition, @Nullable Attempt<T> last, List<WorldChange> changes, int free)
             throws WorldUnavailableException {
+        T before = null;
+        if (last != null && last.failure == null && last.members != null && last.definition.equals(definition)) {
+            before = last.members.value;
+            Members<T> patched = definition.patch(world, before, changes, free).orElse(null);
+            if (patched != null) {
+                LOG.info("The rule {}.{} is resolved, and has {} {}", key, name, patched.size, noun);
+                return new Attempt<>(definition, last.footprint, patched, null, patched.warning, System.nanoTime());
+            }
+        }
         try {
             Resolution resolution = world.resolve(definition.descriptor());
             if (resolution.selected().size() > free) {
                 throw UnresolvableException.tooManyTogether(
                         resolution.selected().size(), free);
             }
-            T before =
-                    (last != null && last.failure == null && last.members != null && last.definition.equals(definition))
-                            ? last.members.value
-                            : null;
             Members<T> members = definition.load(world, resolution, new Update<>(before, changes, free));
             String problem = members.warning;
             if (resolution.selected().isEmpty()) {

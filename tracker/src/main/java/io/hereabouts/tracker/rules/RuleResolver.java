@@ -1,5 +1,6 @@
 package io.hereabouts.tracker.rules;
 
+import com.google.common.collect.Maps;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
 import io.hereabouts.model.topic.TopicFilter;
@@ -82,7 +83,7 @@ public final class RuleResolver {
     private final WorldModel world;
     private final WorldEntities entities;
     private final MovingEntities.Source positions;
-    private final RuleNeighborhoods<GeofenceCollection> collections;
+    private final RuleNeighborhoods<CollectionDefinition.Loaded> collections;
     private final RuleNeighborhoods<Set<String>> silenceRules;
     private final RuleNeighborhoods<PlaceMembers> memberships;
     private final Predicate<RuleSet> isSuperseded;
@@ -203,7 +204,8 @@ public final class RuleResolver {
                 || !memberships.update(places, changes, isCanceled)) {
             return false;
         }
-        Map<String, GeofenceCollection> geofences = collections.members();
+        Map<String, GeofenceCollection> geofences =
+                Map.copyOf(Maps.transformValues(collections.members(), CollectionDefinition.Loaded::geofences));
         Map<String, Set<String>> members = silenceRules.members();
         Map<String, Aggregate> aggregates = aggregatesOf(document, geofences, before);
         long epoch = 0;
@@ -263,8 +265,8 @@ public final class RuleResolver {
         }
     }
 
-    private static Map<String, Definition<GeofenceCollection>> fixedCollectionsOf(RuleSet document) {
-        Map<String, Definition<GeofenceCollection>> definitions = new LinkedHashMap<>();
+    private static Map<String, Definition<CollectionDefinition.Loaded>> fixedCollectionsOf(RuleSet document) {
+        Map<String, Definition<CollectionDefinition.Loaded>> definitions = new LinkedHashMap<>();
         for (CollectionRule rule : document.collections()) {
             if (!rule.isMoving()) {
                 definitions.put(rule.name(), CollectionDefinition.of(rule, document.alarms()));
