@@ -53,7 +53,7 @@ public final class WorldIndex {
     private final WorldStatistics statistics;
     private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
-    /** Indexes entities with distinct ids. The caller must not change the list afterward. */
+    /** Indexes entities with distinct ids. */
     public WorldIndex(long version, List<PhysicalEntity> entities) {
         this(
                 version,

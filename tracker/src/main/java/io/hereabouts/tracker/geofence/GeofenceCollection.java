@@ -162,8 +162,8 @@ public final class GeofenceCollection {
     private final LayeredMap<String, Member> members;
     private final LayeredIndex<Member, PackedFenceIndex<Member>> index;
 
-    /** Indexes geofences with distinct ids. The caller must not change the list afterward. */
-    public GeofenceCollection(CollectionRule rule, List<Member> members) {
+    /** Indexes geofences with distinct ids. */
+    public GeofenceCollection(CollectionRule rule, Collection<Member> members) {
         this(
                 rule,
                 LayeredMap.of(members, Member::id),

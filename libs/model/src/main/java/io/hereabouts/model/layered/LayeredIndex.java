@@ -46,12 +46,12 @@ public final class LayeredIndex<T, I> {
     }
 
     /**
-     * Returns a set of the given items, which the caller must not change afterward.
+     * Returns a set of the given items.
      *
      * @param build creates the index of a layer from its items, which it must not change
      */
-    public static <T, I> LayeredIndex<T, I> of(List<T> items, Function<List<T>, I> build) {
-        return new LayeredIndex<>(new Layer<>(items, build), List.of(), Set.of());
+    public static <T, I> LayeredIndex<T, I> of(Collection<T> items, Function<List<T>, I> build) {
+        return new LayeredIndex<>(new Layer<>(List.copyOf(items), build), List.of(), Set.of());
     }
 
     /**

@@ -29,8 +29,8 @@ public final class LayeredMap<K, V> {
         this.layers = values.indexes();
     }
 
-    /** Returns a map of values with distinct keys. The caller must not change the list afterward. */
-    public static <K, V> LayeredMap<K, V> of(List<V> values, Function<V, K> key) {
+    /** Returns a map of values with distinct keys. */
+    public static <K, V> LayeredMap<K, V> of(Collection<V> values, Function<V, K> key) {
         return new LayeredMap<>(key, LayeredIndex.of(values, layer -> {
             Map<K, V> byKey = HashMap.newHashMap(layer.size());
             layer.forEach(value -> byKey.put(key.apply(value), value));

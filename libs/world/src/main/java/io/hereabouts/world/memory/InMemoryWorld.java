@@ -95,7 +95,7 @@ public final class InMemoryWorld implements WorldModel {
     @Override
     public long scan(Consumer<PhysicalEntity> each) {
         Snapshot world = newest;
-        world.entities().forEach(each);
+        world.forEachEntity(each);
         return world.version();
     }
 

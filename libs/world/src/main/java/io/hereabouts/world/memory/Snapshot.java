@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Envelope;
 
@@ -116,8 +116,8 @@ final class Snapshot implements WorldView<RuntimeException> {
         return selectedBy(List.of(category)).stream().anyMatch(CategoryIndex::hasGeometry);
     }
 
-    Stream<PhysicalEntity> entities() {
-        return byId.values();
+    void forEachEntity(Consumer<PhysicalEntity> each) {
+        byId.values().forEach(each);
     }
 
     /** Returns the indexes of the given categories and of all their subcategories, without duplicates. */
