@@ -4,6 +4,7 @@ import io.hereabouts.resolver.expiry.EdgeExpiry;
 import io.hereabouts.resolver.filters.FilterMetrics;
 import io.hereabouts.resolver.filters.FilterWriter;
 import io.hereabouts.resolver.filters.InterestProcessor;
+import io.hereabouts.resolver.filters.OwnedPartitions;
 import io.hereabouts.resolver.filters.ResolutionExecutor;
 import io.hereabouts.resolver.filters.StateRestorer;
 import io.hereabouts.resolver.filters.StateRestorer.Restored;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -36,6 +38,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.consumer.StickyAssignor;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
@@ -50,9 +53,9 @@ import org.slf4j.event.Level;
  * The main thread of a resolver for one generation of the Kafka topics. It reads the Kafka topic {@code interests} as a
  * member of the resolvers' consumer group, and passes the records to an {@link InterestProcessor}.
  *
- * <p>After each partition assignment and each failure, the loop restores its state from Kafka and begins a new
- * {@link io.hereabouts.resolver.ownership.OwnershipEpoch}. Rebalances are eager: all partitions are revoked first, so
- * that the writes of the former owner are in Kafka before the next owner restores its state.
+ * <p>The loop restores the state of the partitions that it gains, and after a failure that of all partitions. It keeps
+ * the state of the {@link OwnedPartitions} that stay through a rebalance. Rebalances are eager: all resolvers stop
+ * writing first, so that the writes of the former owner are in Kafka before the next owner restores its state.
  */
 final class ResolverLoop implements PerGeneration.Part {
 
@@ -80,6 +83,7 @@ final class ResolverLoop implements PerGeneration.Part {
     private final ThreadWatchdog watchdog;
     private final StallDetector stalls = new StallDetector("hereabouts-resolver");
     private final StateRestorer restorer;
+    private final OwnedPartitions owned;
     private final Thread thread = new Thread(this::run, "hereabouts-resolver");
     /** A latch that opens when the loop is ready for the first time, or when its thread ends. */
     private final CountDownLatch readyOrStopped = new CountDownLatch(1);
@@ -88,8 +92,6 @@ final class ResolverLoop implements PerGeneration.Part {
     private volatile boolean closing;
     private volatile boolean ended;
     private volatile Phase phase = Phase.JOINING;
-
-    private volatile @Nullable Restored owned;
 
     /** The task that removes expired edges. Null unless this resolver owns partition 0 of {@code interests}. */
     private volatile @Nullable TopicFollower expiry;
@@ -133,6 +135,7 @@ final class ResolverLoop implements PerGeneration.Part {
                 world, positions, config.topics().partitions(), config.threads(), metrics, watchdog);
         this.restorer = new StateRestorer(
                 config.kafka(), config.topics(), config.linger(), writer, resolutions, metrics, watchdog);
+        this.owned = new OwnedPartitions(metrics);
         this.consumer = new KafkaConsumer<>(consumerSettings(config));
         this.ping = new KafkaPing(config.kafka(), "hereabouts-resolver-health");
     }
@@ -141,7 +144,10 @@ final class ResolverLoop implements PerGeneration.Part {
         Map<String, Object> settings = config.kafka().consumer("hereabouts-resolver");
         settings.put(ConsumerConfig.GROUP_ID_CONFIG, config.group());
         settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
-        settings.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, RangeAssignor.class.getName());
+        // The group uses the first assignor that all members have. Resolvers before 5.0.0 have only the second.
+        settings.put(
+                ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG,
+                List.of(StickyAssignor.class, RangeAssignor.class));
         settings.putAll(SessionTimeout.consumerSettings(config.sessionTimeout()));
         settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 500);
@@ -190,10 +196,7 @@ final class ResolverLoop implements PerGeneration.Part {
         } else {
             stalls.stalled(StallDetector.LIMIT).ifPresent(reasons::add);
         }
-        Optional.ofNullable(owned).map(Restored::filters).ifPresent(filters -> {
-            filters.dead().ifPresent(reasons::add);
-            reasons.addAll(filters.notReady());
-        });
+        reasons.addAll(owned.notReady());
         Optional.ofNullable(expiry).ifPresent(edges -> reasons.addAll(edges.notReady()));
         return reasons;
     }
@@ -222,17 +225,21 @@ final class ResolverLoop implements PerGeneration.Part {
                 closing = true;
             } catch (WakeupException e) {
                 LOG.debug("Woken up");
+            } catch (RebalanceInProgressException e) {
+                LOG.info("The consumer group is rebalancing again; restoring the state afterwards");
+                dropState();
+                mustRestore = true;
             } catch (KafkaException e) {
                 // These two exceptions indicate a Kafka outage. The process warns about an outage once, elsewhere.
                 boolean outage = e instanceof TimeoutException || e instanceof CommitFailedException;
                 LOG.atLevel(outage ? Level.INFO : Level.WARN)
                         .log("A request to Kafka has failed; restoring the state: {}", e.toString());
-                endEpoch();
+                dropState();
                 mustRestore = true;
                 backOff();
             } catch (RuntimeException | Error e) {
                 LOG.error("Unexpected failure; restoring the state", e);
-                endEpoch();
+                dropState();
                 mustRestore = true;
                 backOff();
             }
@@ -241,26 +248,23 @@ final class ResolverLoop implements PerGeneration.Part {
 
     private void step() throws InterruptedException {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-        Restored current = owned;
-        if (current != null && current.epoch().hasFailed()) {
-            endEpoch();
+        if (owned.hasFailed()) {
+            dropState();
             mustRestore = true;
         }
-        if (mustRestore) {
+        if (!joined) {
+            phase = Phase.JOINING;
+        } else if (mustRestore) {
             restore();
-            return;
+        } else if (!owned.isEmpty()) {
+            if (feed.isPresent()
+                    && StreamSupport.stream(records.spliterator(), false).anyMatch(InterestProcessor::needsWorld)) {
+                catchUp(feed.get());
+            }
+            owned.process(records);
+            applyBackpressure();
+            commit();
         }
-        if (current == null) {
-            return;
-        }
-        if (feed.isPresent()
-                && StreamSupport.stream(records.spliterator(), false).anyMatch(InterestProcessor::needsWorld)) {
-            catchUp(feed.get(), current);
-        }
-        current.processor().process(records);
-        current.processor().tick();
-        applyBackpressure(current);
-        commit(current);
     }
 
     /**
@@ -268,42 +272,39 @@ final class ResolverLoop implements PerGeneration.Part {
      * neighborhoods are marked as stale. A subscription that follows an import therefore sees the imported entities.
      * Returns after {@link #CATCH_UP_TIMEOUT} at the latest.
      */
-    private void catchUp(EntitiesFeed entities, Restored current) throws InterruptedException {
+    private void catchUp(EntitiesFeed entities) throws InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         long end = entities.committedEnd();
-        while (!closing && current.epoch().isOpen() && deadline - System.nanoTime() > 0) {
-            if (entities.awaitApplied(end, POLL) && current.processor().awaitApplied(entities.worldVersion(), POLL)) {
+        while (!closing && !owned.hasFailed() && deadline - System.nanoTime() > 0) {
+            if (entities.awaitApplied(end, POLL) && owned.awaitApplied(entities.worldVersion(), POLL)) {
                 return;
             }
             // The resolver commits while it waits, because only a successful commit confirms that it still owns its
             // partitions.
-            commit(current);
+            commit();
         }
     }
 
+    /** Restores the assigned partitions that are not in memory, and seeks all partitions to their next records. */
     private void restore() {
-        if (!joined) {
-            phase = Phase.JOINING;
-            return;
-        }
-        if (consumer.assignment().isEmpty()) {
-            mustRestore = false;
-            phase = Phase.STANDBY;
-            readyOrStopped.countDown();
-            return;
-        }
         consumer.resume(consumer.assignment());
-        PartitionAssignment assignment =
-                new PartitionAssignment(config.topics().interests(), consumer.assignment(), interestPartitions);
-        Restored next = restorer.restore(consumer, assignment, config.sessionTimeout(), () -> {
-            watchdog.progress();
-            return closing;
-        });
-        if (next == null) {
-            return;
+        Set<TopicPartition> missing = owned.retain(consumer);
+        if (!missing.isEmpty()) {
+            if (owned.isEmpty()) {
+                writer.beginEpoch();
+            }
+            Restored next = restorer.restore(consumer, assignment(missing), config.sessionTimeout(), () -> {
+                watchdog.progress();
+                return closing;
+            });
+            if (next == null) {
+                return;
+            }
+            owned.add(next);
         }
-        owned = next;
-        if (assignment.owns(0)) {
+        if (!assignment(consumer.assignment()).owns(0)) {
+            stopExpiry();
+        } else if (expiry == null) {
             // During a partition expansion two loops run. Only the loop of the current generation removes edges.
             expiry = EdgeExpiry.start(
                     config.kafka(),
@@ -311,19 +312,23 @@ final class ResolverLoop implements PerGeneration.Part {
                     config.group(),
                     config.edgeExpiry(),
                     meters,
-                    () -> isCurrentGeneration && next.epoch().isHeld());
+                    () -> isCurrentGeneration && owned.isHeld(0));
         }
         mustRestore = false;
-        phase = Phase.RUNNING;
+        phase = owned.isEmpty() ? Phase.STANDBY : Phase.RUNNING;
         committed = Map.of();
         readyOrStopped.countDown();
+    }
+
+    private PartitionAssignment assignment(Set<TopicPartition> partitions) {
+        return new PartitionAssignment(config.topics().interests(), partitions, interestPartitions);
     }
 
     /**
      * Pauses the consumer when {@code maxPending} records are unfinished, and resumes it when at most half as many are.
      */
-    private void applyBackpressure(Restored current) {
-        int unfinished = current.epoch().offsets().unfinished();
+    private void applyBackpressure() {
+        int unfinished = owned.unfinished();
         if (unfinished >= config.maxPending()) {
             consumer.pause(consumer.assignment());
         } else if (unfinished < config.maxPending() / 2 + 1
@@ -334,13 +339,13 @@ final class ResolverLoop implements PerGeneration.Part {
 
     /**
      * Commits the offsets asynchronously, at most every 200 ms. If no offset has changed, one of them is
-     * committed again, five times per session timeout, because each commit that Kafka accepts renews the lease of
-     * the epoch.
+     * committed again, five times per session timeout, because each commit that Kafka accepts renews the leases of
+     * the epochs.
      */
-    private void commit(Restored current) {
+    private void commit() {
         long now = System.nanoTime();
         long sinceLast = now - committedAt;
-        Map<TopicPartition, OffsetAndMetadata> checkpoint = current.epoch().checkpoint();
+        Map<TopicPartition, OffsetAndMetadata> checkpoint = owned.checkpoint();
         if (sinceLast < COMMIT_INTERVAL_NANOS
                 || (checkpoint.equals(committed)
                         && sinceLast < config.sessionTimeout().toNanos() / 5)) {
@@ -350,7 +355,7 @@ final class ResolverLoop implements PerGeneration.Part {
         consumer.commitAsync(checkpoint.equals(committed) ? nextToRenew() : checkpoint, (offsets, failure) -> {
             if (failure == null) {
                 committed = checkpoint;
-                current.epoch().renewLease(now);
+                owned.renewLeases(now);
             } else {
                 LOG.debug("Failed to commit offsets: {}", failure.toString());
             }
@@ -365,13 +370,13 @@ final class ResolverLoop implements PerGeneration.Part {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    private void endEpoch() {
-        Restored current = owned;
-        owned = null;
+    private void dropState() {
         phase = Phase.RESTORING;
-        if (current != null) {
-            current.end();
-        }
+        owned.end();
+        stopExpiry();
+    }
+
+    private void stopExpiry() {
         Optional.ofNullable(expiry).ifPresent(TopicFollower::close);
         expiry = null;
     }
@@ -385,18 +390,17 @@ final class ResolverLoop implements PerGeneration.Part {
     }
 
     /**
-     * Ends the epoch, flushes its writes and commits its offsets. Called before this resolver gives up its partitions.
+     * Stops deciding, flushes the writes and commits the offsets, because any partition may get another owner now.
      */
     private void revoke() {
-        Restored current = owned;
-        if (current == null) {
-            return;
-        }
-        endEpoch();
+        // Kafka would also accept offsets for the partitions that an earlier rebalance has given to another resolver.
+        boolean knowsItsPartitions = joined && !mustRestore;
+        joined = false;
+        owned.suspend();
         writer.flush();
-        if (!current.epoch().hasFailed()) {
+        if (knowsItsPartitions && !owned.isEmpty() && !owned.hasFailed()) {
             try {
-                commitSync(current.epoch().checkpoint());
+                commitSync(owned.checkpoint());
             } catch (RebalanceInProgressException | CommitFailedException e) {
                 LOG.debug(
                         "Failed to commit offsets; the next owner processes the last records again: {}", e.toString());
@@ -424,6 +428,8 @@ final class ResolverLoop implements PerGeneration.Part {
         } catch (KafkaException e) {
             LOG.warn("Failed to leave the consumer group: {}", e.toString());
         }
+        // This comes last, because it takes time for which the next owner need not wait.
+        dropState();
     }
 
     @Override
@@ -455,15 +461,14 @@ final class ResolverLoop implements PerGeneration.Part {
 
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            joined = false;
-            revoke();
             phase = Phase.JOINING;
+            revoke();
         }
 
         @Override
         public void onPartitionsLost(Collection<TopicPartition> partitions) {
             joined = false;
-            endEpoch();
+            dropState();
             phase = Phase.JOINING;
         }
     }

@@ -21,6 +21,7 @@ import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.ResolutionLimits;
 import io.hereabouts.world.memory.InMemoryWorld;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,6 +270,35 @@ class ResolverIT extends ResolverFixture {
         Resolved resolved = edge.answer(edge.join(ZONE_55, "third"));
         assertThat(resolved.getEntityCount()).isEqualTo(resolved(ZONE_55));
         assertThat(resolved.getWorldVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldRestoreOnlyThePartitionsThatItGainsInARebalance() throws Exception {
+        launch(Duration.ZERO);
+        SimpleMeterRegistry ofFirst = meters;
+        joinZones("air/#");
+
+        meters = new SimpleMeterRegistry();
+        Resolver second = launch(Duration.ZERO);
+        joinZones("water/#");
+        assertThat(ofFirst.counter("hereabouts.resolver.takeovers").count()).isEqualTo(1);
+
+        second.close();
+        joinZones("soil/#");
+        assertThat(ofFirst.counter("hereabouts.resolver.takeovers").count()).isEqualTo(2);
+
+        await().untilAsserted(this::assertFilters);
+    }
+
+    /** Subscribes to enough zones to reach both halves of the partitions, and waits for all answers. */
+    private void joinZones(String topicFilter) {
+        for (int zone = 0; zone < 30; zone++) {
+            NeighborhoodDescriptor sensors = TestCity.sensorsIn("zone/" + zone);
+            // Some zones exceed the limit of this test's world model.
+            if (edge.answer(edge.join(sensors, topicFilter)).getReasonCode() != 0) {
+                edge.leave(TestCity.interest(sensors, topicFilter, edge.id));
+            }
+        }
     }
 
     @Test

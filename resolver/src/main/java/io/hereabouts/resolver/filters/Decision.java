@@ -33,6 +33,8 @@ record Decision(
      */
     record Resolve(NeighborhoodId neighborhood, String descriptor, UnknownReferences unknown) {}
 
+    static final Decision NOTHING = new Decision(List.of(), List.of(), List.of(), List.of(), List.of());
+
     Decision {
         writes = List.copyOf(writes);
         replies = List.copyOf(replies);

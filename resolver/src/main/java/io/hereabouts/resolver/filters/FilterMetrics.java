@@ -60,7 +60,7 @@ public final class FilterMetrics {
         meters.counter("hereabouts.resolver.dropped", "reason", reason).increment();
     }
 
-    /** Counts the start of an ownership epoch, which follows a rebalance or a failure. */
+    /** Counts the start of an ownership epoch, which follows a gain of partitions or a failure. */
     void takeover() {
         meters.counter("hereabouts.resolver.takeovers").increment();
     }

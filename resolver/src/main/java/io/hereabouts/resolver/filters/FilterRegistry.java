@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The state machine that decides what a resolver writes to the Kafka topic {@code filters} for the neighborhoods that
@@ -168,6 +169,20 @@ final class FilterRegistry {
             }
         }
         appliedVersion = appliedVersion == Long.MAX_VALUE ? 0 : appliedVersion;
+    }
+
+    /**
+     * Forgets the neighborhoods that another resolver now owns, and leaves their records in {@code filters} to that
+     * resolver. The results of their running resolutions are ignored.
+     */
+    void retain(Predicate<NeighborhoodId> isOwned) {
+        for (Neighborhood n : neighborhoods.copy()) {
+            if (!isOwned.test(n.id)) {
+                neighborhoods.forget(n);
+                refreshes.remove(n.id);
+                refreshes.ended(n.id);
+            }
+        }
     }
 
     /**

@@ -70,8 +70,8 @@ public final class FilterWriter implements AutoCloseable {
         this.producer = new OrderedProducer(settings);
     }
 
-    /** Finishes or abandons the writes of the previous ownership epoch, which must have ended. */
-    void beginEpoch() {
+    /** Finishes or abandons the writes of the previous ownership epochs, which must all have ended. */
+    public void beginEpoch() {
         producer.close(CLOSE_TIMEOUT);
         producer = new OrderedProducer(settings);
         answers = new InOrder();

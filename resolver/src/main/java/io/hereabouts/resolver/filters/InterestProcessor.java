@@ -22,13 +22,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The adapter between Kafka and the {@link FilterRegistry} of one {@link OwnershipEpoch}. It passes events to the
  * registry and carries out the decisions one at a time, so that they reach Kafka in the order in which they were made.
- * A failed write fails the epoch, and no decision is made after the epoch has ended or is fenced. Direct interests
+ * A failed write fails the epoch, and no decision is made after the epoch has ended or is fenced. While it is
+ * uncertain whether the epoch still owns its partitions, all threads but the consumer's wait. Direct interests
  * bypass the registry; see {@link DirectBatch}.
  *
  * <p>Thread-safe. Requests arrive on the consumer's thread, results of resolutions on worker threads, and the late
@@ -52,6 +54,9 @@ public final class InterestProcessor implements FilterListener {
 
     /** The pause between two attempts to send the status updates that have failed. */
     private static final long RESEND_MILLIS = 1_000;
+
+    /** The interval at which a waiting thread checks whether the epoch may write again. */
+    private static final long OWNERSHIP_POLL_MILLIS = 20;
 
     private final FilterRegistry registry;
     private final RestoredInterests restored;
@@ -197,8 +202,8 @@ public final class InterestProcessor implements FilterListener {
     }
 
     /**
-     * Deletes slices whose linger time has elapsed, retries failed resolutions and status updates, follows moving
-     * entities, and updates the gauges. Must be called several times a second, by the consumer's thread.
+     * Deletes slices whose linger time has elapsed, retries failed resolutions and status updates, and follows moving
+     * entities. Must be called several times a second, by the consumer's thread.
      */
     public void tick() {
         decide(() -> registry.runTimers(now()));
@@ -207,7 +212,6 @@ public final class InterestProcessor implements FilterListener {
             decide(() -> registry.followPositions(resolutions.positions()::ifLoaded, now()));
             resendStatuses();
         }
-        metrics.neighborhoods(neighborhoods(), waitingRefreshes());
     }
 
     private void resendStatuses() {
@@ -218,6 +222,18 @@ public final class InterestProcessor implements FilterListener {
                 decide(() -> registry.unsent(recipient));
             }
         }
+    }
+
+    /** Makes no decision after this method returns, until {@link #resume} is called. */
+    synchronized void suspend() {
+        epoch.suspend();
+    }
+
+    /** Continues with these partitions of the epoch, and forgets the neighborhoods of the others. */
+    synchronized void resume(Set<TopicPartition> kept) {
+        epoch.resume(kept);
+        registry.retain(epoch.assignment()::owns);
+        notifyAll();
     }
 
     /** Ends the epoch. No decision is made after this method returns, but earlier decisions are still carried out. */
@@ -248,7 +264,8 @@ public final class InterestProcessor implements FilterListener {
 
     private void observed(NeighborhoodId id, Supplier<Decision> step) {
         if (epoch.assignment().owns(id)) {
-            decide(step);
+            // A rebalance can take the neighborhood away while this thread waits.
+            decide(() -> epoch.assignment().owns(id) ? step.get() : Decision.NOTHING);
         }
     }
 
@@ -298,7 +315,7 @@ public final class InterestProcessor implements FilterListener {
      * @param user the user whose share of the worker threads runs the resulting resolutions
      */
     private synchronized void decide(String user, Supplier<Decision> step) {
-        if (!epoch.mayWrite()) {
+        if (!awaitOwnership()) {
             return;
         }
         Decision decision = step.get();
@@ -316,6 +333,23 @@ public final class InterestProcessor implements FilterListener {
         for (Reply reply : decision.replies()) {
             metrics.request(reply.outcome());
         }
+    }
+
+    /** Waits until the epoch may write, and returns false if it ends first. Other threads can decide meanwhile. */
+    private synchronized boolean awaitOwnership() {
+        while (!epoch.mayWrite()) {
+            if (!epoch.isOpen()) {
+                return false;
+            }
+            try {
+                wait(OWNERSHIP_POLL_MILLIS);
+            } catch (InterruptedException e) {
+                // The resolver is stopping. No later decision may be made without this one.
+                Thread.currentThread().interrupt();
+                epoch.end();
+            }
+        }
+        return true;
     }
 
     private void resolve(Decision.Resolve resolve) {
@@ -340,7 +374,7 @@ public final class InterestProcessor implements FilterListener {
         return registry.size();
     }
 
-    private synchronized int waitingRefreshes() {
+    synchronized int waitingRefreshes() {
         return registry.waitingRefreshes();
     }
 

@@ -162,7 +162,7 @@ final class Neighborhoods {
         return expired;
     }
 
-    private void forget(Neighborhood n) {
+    void forget(Neighborhood n) {
         byId.remove(n.id);
         handles.remove(n.id.handle());
         lingering.remove(n.id);

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The procedure that starts an {@link OwnershipEpoch} after a rebalance or a failure. It reads the Kafka topic
+ * The procedure that starts an {@link OwnershipEpoch} for gained partitions, or after a failure. It reads the Kafka topic
  * {@code filters} and the assigned partitions of {@code interests}, claims the epoch, and only then writes the records
  * that reconcile the two topics. Must be used on the consumer's thread.
  */
@@ -86,7 +86,6 @@ public final class StateRestorer {
     public @Nullable Restored restore(
             KafkaConsumer<?, ?> consumer, PartitionAssignment assignment, Duration lease, BooleanSupplier cancelled) {
         long begin = System.nanoTime();
-        writer.beginEpoch();
         Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assignment.owned());
         FilterInventory inventory = new FilterInventory(assignment);
         RestoredInterests interests = new RestoredInterests();

@@ -2,6 +2,7 @@ package io.hereabouts.resolver.ownership;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -34,6 +35,18 @@ public final class OffsetTracker {
         if (at(input).unfinished.remove(input.offset())) {
             unfinished--;
         }
+    }
+
+    /** Leaves the unfinished records of a partition to its next owner. They may still be reported as finished. */
+    synchronized void abandon(int partition) {
+        Partition p = Objects.requireNonNull(partitions.get(partition));
+        unfinished -= p.unfinished.size();
+        p.unfinished.clear();
+    }
+
+    /** Returns the offset after the last record of the partition that has been started. */
+    synchronized long next(int partition) {
+        return Objects.requireNonNull(partitions.get(partition)).next;
     }
 
     /** Returns the number of records, in all partitions, that have been started and have not finished. */

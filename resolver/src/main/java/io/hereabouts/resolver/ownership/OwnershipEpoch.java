@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -25,17 +27,27 @@ import org.slf4j.event.Level;
  * share an epoch, even if the group's generation id was reset.
  *
  * <p>Each accepted commit renews a lease of one session timeout, during which no other resolver can own the partitions.
- * An owner whose lease has expired may be a zombie, and stops writing. Thread-safe.
+ * An owner whose lease has expired may be a zombie, and writes nothing until Kafka has accepted another commit. The
+ * lease also expires if one long step keeps the consumer's thread from committing, which must not cost the state.
+ *
+ * <p>An epoch is suspended during a rebalance, and continues with the partitions that it keeps. Thread-safe, but must
+ * be created on the consumer's thread.
  */
 public final class OwnershipEpoch {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnershipEpoch.class);
     private static final Pattern METADATA = Pattern.compile("epoch=(\\d{1,18})");
 
+    /** The wait for the commit that renews an expired lease. After a longer outage, the state is restored from Kafka. */
+    private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
+
     private final long number;
-    private final PartitionAssignment assignment;
+    private final Thread consumerThread = Thread.currentThread();
     private final long leaseNanos;
     private final OffsetTracker offsets = new OffsetTracker();
+    private volatile PartitionAssignment assignment;
+    private @Nullable Consumer<?, ?> claimant;
+    private volatile boolean suspended;
     private volatile boolean ended;
     private volatile boolean failed;
     private volatile long renewedAt = System.nanoTime();
@@ -75,8 +87,8 @@ public final class OwnershipEpoch {
             OffsetAndMetadata last = committed.get(partition);
             long next = Math.max(beginnings.getOrDefault(partition, 0L), last == null ? 0 : last.offset());
             epoch.offsets.begin(partition.partition(), next);
-            consumer.seek(partition, next);
         }
+        epoch.seek(consumer);
         return epoch;
     }
 
@@ -93,6 +105,37 @@ public final class OwnershipEpoch {
         long sentAt = System.nanoTime();
         consumer.commitSync(checkpoint());
         renewLease(sentAt);
+        claimant = consumer;
+    }
+
+    /** Seeks the consumer, in each partition of this epoch, to the first record that has not been started. */
+    public void seek(Consumer<?, ?> consumer) {
+        assignment.owned().forEach(partition -> consumer.seek(partition, offsets.next(partition.partition())));
+    }
+
+    /**
+     * Returns the partitions of this epoch whose committed offset still has its number. A resolver claims a partition
+     * before it writes, so no other resolver has written for these partitions.
+     */
+    public Set<TopicPartition> claimedAmong(Map<TopicPartition, OffsetAndMetadata> committed) {
+        return assignment.owned().stream()
+                .filter(partition -> claimedIn(committed.get(partition)) == number)
+                .collect(Collectors.toSet());
+    }
+
+    /** Forbids writes until {@link #resume} is called, because a rebalance has begun. */
+    public void suspend() {
+        suspended = true;
+    }
+
+    /** Allows writes again, for these partitions of the epoch. The others belong to other resolvers now. */
+    public void resume(Set<TopicPartition> kept) {
+        PartitionAssignment before = assignment;
+        before.owned().stream()
+                .filter(partition -> !kept.contains(partition))
+                .forEach(partition -> offsets.abandon(partition.partition()));
+        assignment = new PartitionAssignment(before.topic(), kept, before.count());
+        suspended = false;
     }
 
     /**
@@ -119,19 +162,31 @@ public final class OwnershipEpoch {
     }
 
     /**
-     * Returns true if the epoch is open and its lease has not expired, so that no other resolver can own the
-     * partitions.
+     * Returns true if the epoch is open, is not suspended, and its lease has not expired, so that no other resolver can
+     * own the partitions.
      */
     public boolean isHeld() {
-        return isOpen() && System.nanoTime() - renewedAt <= leaseNanos;
+        return isOpen() && !suspended && System.nanoTime() - renewedAt <= leaseNanos;
     }
 
     /**
-     * Returns true if the epoch is open and its lease has not expired. Must be called before each write. Unlike
-     * {@link #isHeld}, this method fails the epoch permanently if the lease has expired.
+     * Returns true if the epoch {@linkplain #isHeld is held}. Must be called before each write. On the consumer's
+     * thread, this method renews an expired lease with a synchronous commit, whose exception is propagated, or else
+     * fails the epoch. Any other thread that gets false must ask again for as long as the epoch is open.
      */
     public boolean mayWrite() {
-        if (isOpen() && System.nanoTime() - renewedAt > leaseNanos) {
+        if (isHeld()) {
+            return true;
+        }
+        if (!isOpen() || !Thread.currentThread().equals(consumerThread)) {
+            return false;
+        }
+        if (claimant != null) {
+            long sentAt = System.nanoTime();
+            claimant.commitSync(checkpoint(), RENEWAL_TIMEOUT);
+            renewLease(sentAt);
+        }
+        if (!isHeld()) {
             // The process was paused or cannot reach Kafka, so another resolver may have taken over.
             fail(new TimeoutException("fenced: Kafka has accepted no commit within the session timeout"));
         }
@@ -143,7 +198,7 @@ public final class OwnershipEpoch {
         return !ended && !failed;
     }
 
-    /** Ends the epoch normally, for example because a rebalance revokes its partitions. */
+    /** Ends the epoch normally, for example because a rebalance has taken all its partitions. */
     public void end() {
         ended = true;
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,47 @@ class OwnershipEpochTest {
         epoch.renewLease(System.nanoTime());
         assertThat(epoch.mayWrite()).isFalse();
         assertThat(epoch.hasFailed()).isTrue();
+    }
+
+    @Test
+    void shouldLetOtherThreadsWaitUntilTheConsumerHasRenewedAnExpiredLease() {
+        epoch.offsets().begin(2, 10);
+        epoch.claim(new MockConsumer<>("none"));
+        epoch.renewLease(System.nanoTime() - 2 * LEASE.toNanos());
+
+        assertThat(mayAnotherThreadWrite()).isFalse();
+        assertThat(epoch.isOpen()).isTrue();
+        assertThat(epoch.mayWrite()).isTrue();
+        assertThat(mayAnotherThreadWrite()).isTrue();
+    }
+
+    @Test
+    void shouldNotWriteDuringARebalanceAndLeaveLostPartitionsToTheirNextOwner() {
+        epoch.offsets().begin(2, 10);
+        epoch.offsets().started(new InputOffset(2, 10));
+
+        epoch.suspend();
+        assertThat(mayAnotherThreadWrite()).isFalse();
+
+        epoch.resume(Set.of());
+        epoch.offsets().finished(new InputOffset(2, 10));
+        assertThat(mayAnotherThreadWrite()).isTrue();
+        assertThat(epoch.offsets().unfinished()).isZero();
+        assertThat(epoch.checkpoint()).isEmpty();
+    }
+
+    @Test
+    void shouldNotKeepAPartitionThatAnotherResolverHasClaimedInBetween() {
+        assertThat(epoch.claimedAmong(Map.of(PARTITION, new OffsetAndMetadata(10, "epoch=7"))))
+                .containsExactly(PARTITION);
+        assertThat(epoch.claimedAmong(Map.of(PARTITION, new OffsetAndMetadata(10, "epoch=8"))))
+                .isEmpty();
+        assertThat(epoch.claimedAmong(Map.of())).isEmpty();
+    }
+
+    private boolean mayAnotherThreadWrite() {
+        return CompletableFuture.supplyAsync(epoch::mayWrite, Thread::startVirtualThread)
+                .join();
     }
 
     @Test
