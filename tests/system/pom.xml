@@ -203,28 +203,6 @@
                   </arguments>
                 </configuration>
               </execution>
-              <execution>
-                <!-- Copies the jars of a newer Kafka to target/kafka-4, for UpgradeIT. -->
-                <id>kafka-4</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipITs}</skip>
-                  <executable>${maven.home}/bin/mvn</executable>
-                  <arguments>
-                    <argument>--batch-mode</argument>
-                    <argument>--quiet</argument>
-                    <argument>--file=src/test/kafka-4/pom.xml</argument>
-                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-                    <argument>-DoutputDirectory=${project.build.directory}/kafka-4</argument>
-                    <argument>-Dmdep.stripVersion</argument>
-                    <argument>-Dmdep.prependGroupId</argument>
-                    <argument>dependency:copy-dependencies</argument>
-                  </arguments>
-                </configuration>
-              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -103,6 +103,41 @@
 
   <profiles>
     <profile>
+      <id>extended</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Copies the jars of the newest Kafka to target/kafka-4, for the shared broker and UpgradeIT. -->
+                <id>kafka-4</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipITs}</skip>
+                  <executable>${maven.home}/bin/mvn</executable>
+                  <arguments>
+                    <argument>--batch-mode</argument>
+                    <argument>--quiet</argument>
+                    <argument>--file=src/test/kafka-4/pom.xml</argument>
+                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                    <argument>-DoutputDirectory=${project.build.directory}/kafka-4</argument>
+                    <argument>-Dmdep.stripVersion</argument>
+                    <argument>-Dmdep.prependGroupId</argument>
+                    <argument>dependency:copy-dependencies</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Starts one Kafka broker and one PostGIS server, which the tests of all modules share until Maven exits.
            ./verify activates this profile by setting the property. -->
       <id>shared-services</id>
@@ -126,8 +161,11 @@
                   <async>true</async>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <!-- This JVM runs during the whole build, so it keeps the optimizing compiler. -->
-                  <commandlineArgs>-Xmx2g -XX:+ExitOnOutOfMemoryError ${test.jvm.tuning} -classpath %classpath
+                  <!-- This JVM runs during the whole build, so it keeps the optimizing compiler. The newest Kafka
+                       precedes the bundled one on its class path. -->
+                  <commandlineArgs>-Xmx2g -XX:+ExitOnOutOfMemoryError ${test.jvm.tuning}
+                    -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+                    -classpath "${project.build.directory}/kafka-4/*${path.separator}%classpath"
                     io.hereabouts.testkit.services.SharedServices "${hereabouts.test.services}"</commandlineArgs>
                 </configuration>
               </execution>

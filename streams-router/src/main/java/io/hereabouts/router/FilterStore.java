@@ -163,6 +163,7 @@ final class FilterStore implements StateStore {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Kafka 4.4 deprecates this method, which 4.2 requires.
     public void flush() {}
 
     @Override

@@ -47,11 +47,13 @@ final class TrackerTopology {
      * Sends a request to erase by prefix to all partitions, and any other record to the partition of its key. After a
      * partition expansion, the events of one task can be in any partition.
      */
+    @SuppressWarnings("removal") // Kafka 4.4 deprecates the only method of the interface that 4.2 has.
     private static final StreamPartitioner<byte[], byte[]> EVENT_PARTITIONS =
             (topic, key, value, partitions) -> Keys.isForgetPrefix(key)
                     ? Optional.of(IntStream.range(0, partitions).boxed().collect(Collectors.toSet()))
                     : Optional.empty();
 
+    @SuppressWarnings("removal") // As above.
     private static final StreamPartitioner<byte[], byte[]> BY_PLACE = (topic, key, value, partitions) ->
             Optional.of(Set.of(ContributionKeys.partitionOf(new String(key, StandardCharsets.UTF_8), partitions)));
 

@@ -36,8 +36,8 @@ class UpgradeIT {
     private static final Path GUIDE = Path.of("../../docs/guides/upgrading.md");
     private static final String NEWER_KAFKA = "Data of a newer Kafka";
 
-    /** The directory to which Maven copies the dependencies of {@code src/test/kafka-4/pom.xml}. */
-    private static final Path KAFKA_JARS = Path.of("target", "kafka-4").toAbsolutePath();
+    /** The directory to which Maven copies the dependencies of the test kit's {@code src/test/kafka-4/pom.xml}. */
+    private static final Path KAFKA_JARS = Path.of("..", "testkit", "target", "kafka-4").toAbsolutePath();
 
     @TempDir
     Path directory;

@@ -3,8 +3,9 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The class path of the newer Kafka broker in UpgradeIT. This POM is not a module and has no parent,
-       because the parent would replace the versions of Kafka's own dependencies with those of Hereabouts. -->
+  <!-- The class path of the newest Kafka broker, which the tests share under ./verify, and which UpgradeIT starts.
+       This POM is not a module and has no parent, because the parent would replace the versions of Kafka's own
+       dependencies with those of Hereabouts. -->
   <groupId>io.hereabouts</groupId>
   <artifactId>kafka-4</artifactId>
   <version>1</version>
@@ -19,6 +20,23 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-test-common-runtime</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
+    <!-- kafka-test-common-runtime needs the next two libraries, but does not declare them. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>${kafka.version}</version>
+      <classifier>test-fixtures</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.87</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
