@@ -138,11 +138,15 @@ public final class Hereabouts {
 
     /**
      * Returns a tree with only the top-level command that the arguments name, because reading the annotations of
-     * all commands would delay every start. For {@code help} and unknown names, returns the whole tree.
+     * all commands would delay every start. {@code --version} needs none. For {@code help} and unknown names, returns
+     * the whole tree.
      */
     static CommandLine commandLineFor(String... args) {
         String name = args.length == 0 ? "" : args[0];
         Command root = Hereabouts.class.getAnnotation(Command.class);
+        if (args.length == 1 && (name.equals("--version") || name.equals("-V"))) {
+            return configured(new CommandLine(CommandSpec.create().name(root.name())));
+        }
         for (Class<?> type : root.subcommands()) {
             if (type != HelpCommand.class
                     && type.getAnnotation(Command.class).name().equals(name)) {

@@ -52,6 +52,7 @@ class HelpTest {
                         .extracting(CommandLine::getUsageMessage)
                         .isEqualTo(command.getUsageMessage()));
         assertThat(Hereabouts.commandLineFor("pub").getSubcommands()).containsOnlyKeys("pub");
+        assertThat(Hereabouts.commandLineFor("--version").getSubcommands()).isEmpty();
         assertThat(Hereabouts.commandLineFor("help").getSubcommands()).containsKeys("pub", "world");
     }
 
