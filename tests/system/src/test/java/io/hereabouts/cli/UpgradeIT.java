@@ -37,7 +37,8 @@ class UpgradeIT {
     private static final String NEWER_KAFKA = "Data of a newer Kafka";
 
     /** The directory to which Maven copies the dependencies of the test kit's {@code src/test/kafka-4/pom.xml}. */
-    private static final Path KAFKA_JARS = Path.of("..", "testkit", "target", "kafka-4").toAbsolutePath();
+    private static final Path KAFKA_JARS =
+            Path.of("..", "testkit", "target", "kafka-4").toAbsolutePath();
 
     @TempDir
     Path directory;

@@ -5,17 +5,22 @@ import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
 import io.hereabouts.rules.webhook.WebhookProgress;
 import io.hereabouts.rules.webhook.WebhookRule;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * Sends the {@link WebhookBacklog} of one partition, one event at a time, which keeps the events of each entity in
- * order. An event is retried until it has been delivered or has become a dead letter. No method waits for the receiver.
- * Thread-safe.
+ * Sends the {@link WebhookBacklog} of one partition. The events in its {@link SendWindow} are sent at the same time,
+ * except that an event waits for the earlier events of its entity. An event is retried until it has been delivered or
+ * has become a dead letter. No method waits for the receiver. Thread-safe.
  */
 final class PartitionSender {
 
@@ -36,17 +41,25 @@ final class PartitionSender {
 
     private final WebhookRule rule;
     private final WebhookBacklog backlog;
+    private final SendWindow window;
     private final WebhookTransport transport;
     private final WebhookMonitor monitor;
     private WebhookProgress progress;
-    private boolean isSending;
-    private boolean isStopped;
 
-    /** The attempts to send the current event. Canceling this future ends the retries. */
-    private volatile CompletableFuture<?> attempts = CompletableFuture.completedFuture(null);
+    /** The attempts for each event in progress, by offset. Canceling a future ends the retries. */
+    private final Map<Long, CompletableFuture<?>> attempts = new HashMap<>();
 
-    /** Completes when the current event has been removed from the backlog. */
-    private CompletableFuture<?> sent = attempts;
+    /** The offsets of the events that have been sent, but stay in the backlog because an earlier event has not. */
+    private final Set<Long> sent = new HashSet<>();
+
+    /** The highest offset of an event that has been begun. */
+    private long lastBegun = -1;
+
+    /** No event after this offset may begin. */
+    private long lastAllowed = Long.MAX_VALUE;
+
+    /** Completes when all events up to {@link #lastAllowed} have been removed from the backlog. */
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /**
      * Creates a sender, which begins when it is given events.
@@ -56,11 +69,13 @@ final class PartitionSender {
     PartitionSender(
             WebhookRule rule,
             WebhookBacklog backlog,
+            SendWindow window,
             WebhookProgress progress,
             WebhookTransport transport,
             WebhookMonitor monitor) {
         this.rule = rule;
         this.backlog = backlog;
+        this.window = window;
         this.progress = progress;
         this.transport = transport;
         this.monitor = monitor;
@@ -94,24 +109,36 @@ final class PartitionSender {
     }
 
     private void sendNext() {
-        ConsumerRecord<byte[], byte[]> event = backlog.first();
-        if (event == null || isSending || isStopped) {
-            return;
+        Set<ByteBuffer> busyEntities = new HashSet<>();
+        for (ConsumerRecord<byte[], byte[]> event : backlog.oldest(window.size())) {
+            if (event.offset() <= lastAllowed
+                    && !sent.contains(event.offset())
+                    && busyEntities.add(ByteBuffer.wrap(event.key()))
+                    && !attempts.containsKey(event.offset())) {
+                begin(event);
+            }
         }
-        isSending = true;
+    }
+
+    private void begin(ConsumerRecord<byte[], byte[]> event) {
         CompletableFuture<AttemptOutcome> outcome = Failsafe.with(RETRIES)
                 .with(transport.threads())
                 .getStageAsync((ExecutionContext<AttemptOutcome> context) -> attempt(event, context.isFirstAttempt()));
-        attempts = outcome;
+        attempts.put(event.offset(), outcome);
+        lastBegun = Math.max(lastBegun, event.offset());
         // The callback is asynchronous because Failsafe holds a lock while it completes its future.
-        sent = outcome.thenRunAsync(this::removeFirst, transport.threads());
+        var _ = outcome.thenRunAsync(() -> onSent(event.offset()), transport.threads());
     }
 
     private CompletableFuture<AttemptOutcome> attempt(ConsumerRecord<byte[], byte[]> event, boolean isFirst) {
-        return transport.send(rule, event).thenApply(outcome -> note(outcome, isFirst));
+        long start = System.nanoTime();
+        return transport
+                .send(rule, event)
+                .thenApply(outcome -> note(outcome, isFirst, Duration.ofNanos(System.nanoTime() - start)));
     }
 
-    private synchronized AttemptOutcome note(AttemptOutcome outcome, boolean isFirstAttempt) {
+    private synchronized AttemptOutcome note(AttemptOutcome outcome, boolean isFirstAttempt, Duration took) {
+        window.onAttempt(outcome.kind(), took);
         long now = System.currentTimeMillis();
         progress = switch (outcome.kind()) {
             case DELIVERED -> progress.afterDelivery(now);
@@ -123,10 +150,16 @@ final class PartitionSender {
         return outcome;
     }
 
-    private synchronized void removeFirst() {
-        backlog.removeFirst();
-        isSending = false;
+    private synchronized void onSent(long offset) {
+        attempts.remove(offset);
+        sent.add(offset);
+        while (sent.remove(backlog.offset())) {
+            backlog.removeFirst();
+        }
         sendNext();
+        if (backlog.offset() > lastAllowed) {
+            finished.complete(null);
+        }
     }
 
     synchronized Checkpoint checkpoint() {
@@ -134,20 +167,26 @@ final class PartitionSender {
         return new Checkpoint(
                 backlog.offset(),
                 backlog.leaderEpoch(),
-                progress.withBacklog(backlog.size(), first == null ? 0 : first.timestamp()));
+                progress.withBacklog(backlog.size() - sent.size(), first == null ? 0 : first.timestamp()));
     }
 
     /**
-     * Begins no further event. The returned future completes when the current event has been sent, or at once if the
-     * receiver is failing. Waiting for it avoids a duplicate.
+     * Begins no event after those that have been begun. The returned future completes when all events up to these have
+     * been sent, or at once if the receiver is failing. Waiting for it avoids duplicates.
      */
     synchronized CompletableFuture<?> finish() {
-        isStopped = true;
-        return progress.failing() ? CompletableFuture.completedFuture(null) : sent;
+        lastAllowed = lastBegun;
+        return progress.failing() || attempts.isEmpty() ? CompletableFuture.completedFuture(null) : finished;
     }
 
-    /** Ends the retries of the current event, after {@link #finish}. A request that is in progress is not aborted. */
+    /** Ends all retries, and begins no further event. A request that is in progress is not aborted. */
     void cancel() {
-        attempts.cancel(false);
+        List<CompletableFuture<?>> inProgress;
+        synchronized (this) {
+            lastAllowed = -1;
+            inProgress = List.copyOf(attempts.values());
+        }
+        // Failsafe takes its own lock here, which it may hold while it waits for the lock of this object.
+        inProgress.forEach(each -> each.cancel(false));
     }
 }

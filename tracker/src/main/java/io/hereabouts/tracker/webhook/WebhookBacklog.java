@@ -2,6 +2,7 @@ package io.hereabouts.tracker.webhook;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -114,10 +115,15 @@ final class WebhookBacklog {
         return lost;
     }
 
-    /** Returns the event to send next, or null if none is loaded. */
+    /** Returns the oldest event, or null if none is loaded. */
     @Nullable
     ConsumerRecord<byte[], byte[]> first() {
         return loaded.peekFirst();
+    }
+
+    /** Returns at most this many loaded events, beginning with the {@link #first}. */
+    List<ConsumerRecord<byte[], byte[]>> oldest(int events) {
+        return loaded.stream().limit(events).toList();
     }
 
     void removeFirst() {

@@ -34,9 +34,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -132,8 +135,12 @@ class WebhooksIT {
                 null,
                 id.startsWith("replayed") ? List.of(ReplayedProperty.mark(NAMES)) : List.of(),
                 UTF_8.encode("{\"padding\":\"" + "x".repeat(20_000) + "\"}"));
-        byte[] entity = ("van/" + partition).getBytes(UTF_8);
+        byte[] entity = (id.contains("@") ? entityIn(id) : "van/" + partition).getBytes(UTF_8);
         return producer.send(new ProducerRecord<>(topics.events(), partition, entity, Framing.encode(event)));
+    }
+
+    private static String entityIn(String id) {
+        return id.substring(id.indexOf('@'));
     }
 
     /** Writes events in one transaction, and returns the metadata of the last one. */
@@ -239,6 +246,29 @@ class WebhooksIT {
                         "Webhook dispatch has written an event to the Kafka topic dead-letters: the rule skips event"
                                 + " a-0; logged at most once a minute",
                         "Webhook dispatch no longer fails");
+    }
+
+    @Test
+    void shouldSendTheEventsOfOtherEntitiesWhileARequestIsOpenAndKeepEachEntitysOrder() throws Exception {
+        // Each entity has two events in a row.
+        List<String> ids =
+                IntStream.range(0, 80).mapToObj(n -> n + "@" + n / 2 % 5).toList();
+        commit(0, ids);
+        CompletableFuture<List<String>> whileOpen = new CompletableFuture<>();
+        receiver.answerWith((post, exchange) -> {
+            if (post.id().equals("60@0")) {
+                whileOpen.complete(await().until(() -> idsAt("/"), arrived -> arrived.contains("62@1")));
+            }
+            exchange.sendResponseHeaders(204, -1);
+        });
+        StoredWebhook webhook = webhook("dispatch", 0, receiver.url("/"));
+
+        webhooks.update(List.of(webhook));
+
+        assertThat(whileOpen.get(2, TimeUnit.MINUTES)).doesNotContain("61@0");
+        awaitStatus(webhook, now -> now.backlog() == 0 && idsAt("/").size() >= ids.size());
+        assertThat(idsAt("/").stream().distinct().collect(Collectors.groupingBy(WebhooksIT::entityIn)))
+                .isEqualTo(ids.stream().collect(Collectors.groupingBy(WebhooksIT::entityIn)));
     }
 
     @Test

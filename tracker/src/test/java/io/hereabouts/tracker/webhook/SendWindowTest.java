@@ -1,0 +1,46 @@
+package io.hereabouts.tracker.webhook;
+
+import static io.hereabouts.tracker.webhook.AttemptOutcome.Kind.DELIVERED;
+import static io.hereabouts.tracker.webhook.AttemptOutcome.Kind.FAILED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class SendWindowTest {
+
+    private static final int PARTITIONS = 12;
+    private static final Duration REQUEST = Duration.ofMillis(200);
+
+    private final SendWindow window = new SendWindow(PARTITIONS);
+
+    @Test
+    void shouldGrowToItsShareOfTheLimitAndCloseAfterAFailure() {
+        for (int i = 0; i < 100; i++) {
+            window.onAttempt(DELIVERED, REQUEST);
+        }
+        assertThat(window.size() * PARTITIONS).isEqualTo(SendWindow.MAX_REQUESTS);
+
+        window.onAttempt(FAILED, REQUEST);
+
+        assertThat(window.size()).isOne();
+    }
+
+    @Test
+    void shouldBuildNoLongQueueAtAReceiverThatHandlesOneRequestAtATime() {
+        for (int i = 0; i < 100; i++) {
+            window.onAttempt(DELIVERED, REQUEST.multipliedBy(window.size()));
+
+            assertThat(REQUEST.multipliedBy(window.size())).isLessThanOrEqualTo(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void shouldAllowOneRequestWithAnyNumberOfPartitions() {
+        SendWindow ofMany = new SendWindow(1_000);
+
+        ofMany.onAttempt(DELIVERED, REQUEST);
+
+        assertThat(ofMany.size()).isOne();
+    }
+}
