@@ -302,7 +302,7 @@ publish:
       : has(item.properties.ID) ? item.properties.ID : has(item.properties.guid) ? item.properties.guid
       : has(item.properties.OBJECTID) ? item.properties.OBJECTID : item.properties.id}
     location: {geometry: item.geometry}
-    fields: item.properties
+    fields: 'has(item.properties) && item.properties != null ? item.properties : {}'
 
   ## Digitraffic, AIS
   # In AIS, the speed 102.3 and the course 360 mean that the value is unknown.
@@ -323,23 +323,29 @@ publish:
   - {topic: 'vessels-v2/status'}
 
   ## NMEA 0183, RMC sentences
-  # A payload may have several sentences. The rule reads the first RMC, and does not verify its checksum.
+  # Each RMC sentence of a payload gives a publication. The rule does not verify checksums. The mode N means no fix.
   # Sample: nmea/ferry1 $GNRMC,101500.00,A,4924.000,N,00836.000,E,4.1,90.0,010324,,,A*7B
   - topic: 'nmea/{ship}'
-    each: "text.contains('RMC,') ? [text.split('RMC,')[1].split(',')] : []"
+    each: "text.split('RMC,')"
+    when: "size(item.split(',')) > 8 && !item.split(',')[0].contains('$') && item.split(',')[1] in ['A', 'V']"
     to: 'readings/ship/{ship}'
     entity: 'ship/{ship}'
     locates-client: true
     location:
-      when: item[1] == 'A'
-      lon: "(double(item[4].substring(0, 3)) + double(item[4].substring(3)) / 60.0) * (item[5] == 'W' ? -1.0 : 1.0)"
-      lat: "(double(item[2].substring(0, 2)) + double(item[2].substring(2)) / 60.0) * (item[3] == 'S' ? -1.0 : 1.0)"
+      when: item.split(',')[1] == 'A' && !(size(item.split(',')) > 11 && item.split(',')[11].startsWith('N'))
+      lon: >-
+        (double(item.split(',')[4].substring(0, 3)) + double(item.split(',')[4].substring(3)) / 60.0)
+        * (item.split(',')[5] == 'W' ? -1.0 : 1.0)
+      lat: >-
+        (double(item.split(',')[2].substring(0, 2)) + double(item.split(',')[2].substring(2)) / 60.0)
+        * (item.split(',')[3] == 'S' ? -1.0 : 1.0)
     time: >-
-      '20' + item[8].substring(4) + '-' + item[8].substring(2, 4) + '-' + item[8].substring(0, 2)
-      + 'T' + item[0].substring(0, 2) + ':' + item[0].substring(2, 4) + ':' + item[0].substring(4) + 'Z'
+      '20' + item.split(',')[8].substring(4) + '-' + item.split(',')[8].substring(2, 4) + '-'
+      + item.split(',')[8].substring(0, 2) + 'T' + item.substring(0, 2) + ':' + item.substring(2, 4) + ':'
+      + item.split(',')[0].substring(4) + 'Z'
     fields:
-      knots: "item[1] == 'A' && item[6] != '' ? dyn(double(item[6])) : null"
-      heading: "item[1] == 'A' && item[7] != '' ? dyn(double(item[7])) : null"
+      knots: "item.split(',')[1] == 'A' && item.split(',')[6] != '' ? dyn(double(item.split(',')[6])) : null"
+      heading: "item.split(',')[1] == 'A' && item.split(',')[7] != '' ? dyn(double(item.split(',')[7])) : null"
 
   ## Meshtastic, JSON
   # Firmware 2.8 has removed JSON; see the next rule.
@@ -390,7 +396,7 @@ publish:
     each: payload
     to: "readings/box/{box}/{item.senml.name == '' ? 'values' : item.senml.name}"
     entity: 'box/{box}'
-    location: {lon: item.lon, lat: item.lat}
+    location: {lon: position(item).lon, lat: position(item).lat}
     time: 'item.senml.time < 268435456 ? arrival + item.senml.time : item.senml.time'
 
   ## SenML, CBOR
@@ -401,7 +407,7 @@ publish:
     each: payload
     to: "readings/box/{box}/{item.senml.name == '' ? 'values' : item.senml.name}"
     entity: 'box/{box}'
-    location: {lon: item.lon, lat: item.lat}
+    location: {lon: position(item).lon, lat: position(item).lat}
     time: 'item.senml.time < 268435456 ? arrival + item.senml.time : item.senml.time'
 
   ## Zigbee2MQTT

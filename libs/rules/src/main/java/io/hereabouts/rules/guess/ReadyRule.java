@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the keys and values of the rule
  * @param onAnyTopic the same rule with the topic pattern {@code #}; null unless the rule derives publications from the
  *     payload alone
+ * @param withoutWhen the same rule without its key {@code when}; null if it has none
  * @param doubts the comments above the rule that begin with "Check"
  */
 record ReadyRule(
@@ -37,6 +38,7 @@ record ReadyRule(
         Map<String, Object> keys,
         PublishRule rule,
         @Nullable PublishRule onAnyTopic,
+        @Nullable PublishRule withoutWhen,
         List<String> doubts) {
 
     private static final Pattern COMMENTS_AND_RULE =
@@ -63,7 +65,14 @@ record ReadyRule(
                         .filter(line -> line.startsWith("  # Check "))
                         .map(line -> line.substring("  # ".length()))
                         .toList();
-                rules.add(new ReadyRule(format, yaml, keys, PublishRule.parse(yaml), parseForAnyTopic(keys), doubts));
+                rules.add(new ReadyRule(
+                        format,
+                        yaml,
+                        keys,
+                        PublishRule.parse(yaml),
+                        parseForAnyTopic(keys),
+                        parseWithoutWhen(keys),
+                        doubts));
             }
             return List.copyOf(rules);
         } catch (IOException | InvalidDocumentException e) {
@@ -77,6 +86,12 @@ record ReadyRule(
         } catch (InvalidDocumentException usesLevelOfTopic) {
             return null;
         }
+    }
+
+    private static @Nullable PublishRule parseWithoutWhen(Map<String, Object> keys)
+            throws IOException, InvalidDocumentException {
+        Map<String, Object> copy = new LinkedHashMap<>(keys);
+        return copy.remove("when") == null ? null : PublishRule.parse(YAML.writeValueAsString(copy));
     }
 
     private static Map<String, Object> withTopic(Map<String, Object> keys, String pattern) {
@@ -120,7 +135,16 @@ record ReadyRule(
      * publication with a location or a field, or match the topic name of a payload that was too large to keep.
      */
     boolean reads(Example example) {
-        return reads(rule, example);
+        return reads(rule, example) || skipsOnPurpose(example);
+    }
+
+    /** Returns whether the rule finds an entity and a location in a message that its {@code when} leaves out. */
+    private boolean skipsOnPurpose(Example example) {
+        PublishRule.Match match = withoutWhen == null ? null : withoutWhen.match(example.input());
+        return match != null
+                && match.deriveFirst(TRIED_ITEMS).publications().stream()
+                        .anyMatch(one -> one.metadata().entity() != null
+                                && one.metadata().location() != null);
     }
 
     private boolean reads(PublishRule variant, Example example) {

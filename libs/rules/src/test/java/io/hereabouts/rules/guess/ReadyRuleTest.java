@@ -99,6 +99,10 @@ class ReadyRuleTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     nmea/a | $GPRMC,235959.5,A,3330.0,S,07045.0,W,,,311224,, | POINT (-70.75 -33.5) 2024-12-31T23:59:59.500Z {'knots':null,'heading':null}
                     nmea/a | $GPGGA,1*00 $GPRMC,101500,V,,,,,0.0,,010324,,   | null 2024-03-01T10:15:00Z {'knots':null,'heading':null}
+                    nmea/a | $GPRMC,101500,A,3330.0,S,07045.0,W,,,010324,,,N*00 | null 2024-03-01T10:15:00Z {'knots':null,'heading':null}
+                    nmea/a | $GPGSA,A,3,1,2,3,4,5,6,7,8 $PGRMC,A,218.8,100,,,,,,A,3 $GPRMC,101500,A,3330.0,S,07045.0,W,,,010324,, | POINT (-70.75 -33.5) 2024-03-01T10:15:00Z {'knots':null,'heading':null}
+                    geojson/a | {'features':[{'id':1,'properties':null,'geometry':{'type':'Point','coordinates':[2,1]}}]} | POINT (2 1) null {}
+                    senml/a | [{'n':'latitude','v':1},{'n':'longitude','v':2}] | POINT (2 1) 2024-03-01T10:15:00Z {'senml':{'name':'','time':0},'latitude':1,'longitude':2}
                     nmea/a | $GPGSV,3,1,11                                   |
                     owntracks/a/b | {'_type':'lwt','tst':1}                  |
                     tele/a/SENSOR | {'ENERGY':{'Total':8,'Power':[1,2]}}     | null null {'energy':8,'sensors':{'ENERGY':{'Total':8,'Power':[1,2]}}}
@@ -310,6 +314,29 @@ class ReadyRuleTest {
 
         assertThat(guess.rule()).doesNotContainKey("to");
         assertThat(guess.samples().get(0).preview().position()).isEqualTo("49.4° N, 8.6° E");
+    }
+
+    @Test
+    void shouldOfferTheReadyRuleForAMessageThatItSkipsOnPurpose() {
+        String topic = "v3/farm@ttn/devices/cow-7/location/solved";
+        String position = "{'service':'frm-payload','location':{'latitude':49.4,'longitude':8.6}}";
+
+        assertThat(offer(message(topic, "{'end_device_ids':{'device_id':'cow-7'},'location_solved':" + position + "}"))
+                        .rule())
+                .containsEntry("entity", "lora/{/end_device_ids/device_id}");
+        assertThat(offer(message(topic, "{'location_solved':" + position + "}")).rule())
+                .doesNotContainKey("to");
+    }
+
+    @Test
+    void shouldReadEachRmcSentenceOfAPayload() {
+        String sentence = "$GPRMC,10150%d,A,3330.0,S,0704%d.0,W,,,010324,,,A*00\r\n";
+        SampleMessage batch = message("nmea/a", sentence.formatted(0, 5) + sentence.formatted(1, 8));
+
+        assertThat(Objects.requireNonNull(rules.report(DeviceMessage.of(batch)).derived())
+                        .publications())
+                .map(DerivedReport.Publication::location)
+                .containsExactly("POINT (-70.75 -33.5)", "POINT (-70.8 -33.5)");
     }
 
     @Test
