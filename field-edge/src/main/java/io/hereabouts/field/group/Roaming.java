@@ -147,6 +147,11 @@ public final class Roaming implements SessionTransfer.Listener {
     }
 
     @Override
+    public boolean isRemoving(String client) {
+        return locations.hasLeftover(client, local(client));
+    }
+
+    @Override
     public void connecting(ClientConnection.Request request) {
         var connect = new Connect(request.identity().user(), request.cleanStart(), request.expirySeconds());
         perform(request.client(), locations.connecting(request.client(), connect, MONOTONIC.millis()));

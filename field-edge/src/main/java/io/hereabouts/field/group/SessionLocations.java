@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * state        event                                          next state
  * any          another edge announces the session             Elsewhere
  * Elsewhere    the client resumes here, with replicate        Offered
+ * Elsewhere    the client resumes here, with mft              Resuming
  * Elsewhere    any other CONNECT that is not refused          Unannounced
+ * Resuming     the broker has stored the session              Announced
+ * Resuming     the broker has not taken the session           Elsewhere
  * Offered      the broker has stored the offer                Arriving
  * Arriving     the final cursor is read, or 2 s have passed   Unannounced
  * Unannounced  the broker has stored the session              Announced
@@ -59,6 +62,12 @@ final class SessionLocations {
      * @param before the header that the session had at the old edge
      */
     record Arriving(Header before, Announcement claim, long deadline) implements State {}
+
+    /**
+     * The client resumes its session here, and the group has not been told. If the broker refuses the CONNECT, the
+     * session is still at its old edge, and must not be withdrawn.
+     */
+    private record Resuming(Elsewhere from) implements State {}
 
     /** The client id belongs to this edge, which has yet to announce the session or its end. */
     private record Unannounced() implements State {}
@@ -142,6 +151,14 @@ final class SessionLocations {
         this.replicates = replicates;
     }
 
+    /**
+     * Returns whether an {@link Evict} has missed a session that the broker was still acquiring. That session is
+     * evicted again when it is stored. Until then the client must be refused, because an offer would compete with it.
+     */
+    boolean hasLeftover(String client, Local local) {
+        return states.get(client) instanceof Elsewhere && !local.isEvicted && (local.isMoving || local.session != null);
+    }
+
     /** Handles a CONNECT at this edge, before the broker looks for the client's session. */
     List<Action> connecting(String client, Connect connect, long now) {
         if (!(states.get(client) instanceof Elsewhere elsewhere)) {
@@ -159,7 +176,8 @@ final class SessionLocations {
             return List.of(new Announce(new Announcement(claim, Set.of())));
         }
         if (!replicates) {
-            enter(client, new Unannounced());
+            // A session that ends with this connection is never announced, so it is withdrawn.
+            enter(client, connect.expirySeconds > 0 ? new Resuming(elsewhere) : new Unannounced());
             return List.of(new Offer(session), new ResumeAtEnd(before));
         }
         enter(client, new Offered(before, new Announcement(claim, session.subscriptions())));
@@ -172,10 +190,19 @@ final class SessionLocations {
         if (state instanceof Offered offered) {
             return claim(client, new Arriving(offered.before, offered.claim, now + RELEASE_MILLIS));
         }
-        if (local.isMoving || state instanceof Arriving || state instanceof Elsewhere) {
+        if (local.isMoving || state instanceof Arriving) {
             return List.of();
         }
+        if (state instanceof Elsewhere elsewhere) {
+            return hasLeftover(client, local)
+                    ? List.of(new Evict(elsewhere.session.edge(), /* resumed= */ true))
+                    : List.of();
+        }
         Announcement session = local.session;
+        if (session == null && state instanceof Resuming resuming) {
+            enter(client, resuming.from);
+            return List.of();
+        }
         if (session == null) {
             enter(client, null);
             return state == null ? List.of() : List.of(new Withdraw());
@@ -204,7 +231,7 @@ final class SessionLocations {
         }
         boolean awaitsConnack = state instanceof Offered
                 || state instanceof Arriving
-                || (state instanceof Unannounced && local.isMoving);
+                || ((state instanceof Unannounced || state instanceof Resuming) && local.isMoving);
         // An evicted session looks connected until its connection has ended. Claiming the session back would lose it,
         // because the eviction deletes the local copy.
         boolean isConnectedHere = (local.isConnected() && !local.isEvicted) || awaitsConnack;
@@ -237,7 +264,9 @@ final class SessionLocations {
         if (state instanceof Arriving waiting) {
             return claim(client, waiting);
         }
-        enter(client, new Unannounced());
+        if (!(state instanceof Resuming)) {
+            enter(client, new Unannounced());
+        }
         return changed(client, local, now);
     }
 

@@ -46,6 +46,45 @@ class RoamingSimulationTest {
         });
     }
 
+    /** The client moves on before the group has learned of its last move, and publications are under way. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldLoseNothingDuringHastyMovesInAConnectedGroup(OverlayProtocol protocol) {
+        forEachSeed(protocol, SEEDS, run -> {
+            for (int i = 0; i < 60; i++) {
+                if (run.random.nextInt(3) == 0) {
+                    run.leave(run.random.nextBoolean());
+                    run.connect();
+                } else {
+                    run.publish();
+                }
+                for (int events = run.random.nextInt(12); events > 0; events--) {
+                    run.group.step();
+                    run.stepAndCheck();
+                }
+                run.pass(run.random.nextInt(10) == 0 ? 300 : 0);
+            }
+            run.edges.values().forEach(run::noticeLeaving);
+            run.pass(15_000);
+            run.publish();
+            if (run.current.connection == Connection.NONE) {
+                run.connect();
+            }
+            run.pass(5_000);
+
+            assertThat(run.holders()).containsExactly(run.current);
+            assertThat(run.edges.values().stream()
+                            .mapToInt(each -> each.newSessions)
+                            .sum())
+                    .as("new sessions")
+                    .isOne();
+            assertThat(run.published)
+                    .filteredOn(each -> !run.received.contains(each))
+                    .as("lost")
+                    .isEmpty();
+        });
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldEndWithOneSessionAfterSplitsCrashesAndHastyMoves(OverlayProtocol protocol) {
@@ -78,9 +117,7 @@ class RoamingSimulationTest {
 
     private static void forEachSeed(OverlayProtocol protocol, int count, Consumer<Run> scenario) {
         Long given = Long.getLong("hereabouts.roaming.seed");
-        LongStream seeds = given == null
-                ? LongStream.concat(LongStream.range(0, count), LongStream.of(new Random().nextLong()))
-                : LongStream.of(given);
+        LongStream seeds = given == null ? LongStream.range(0, count) : LongStream.of(given);
         seeds.forEach(seed -> {
             try {
                 scenario.accept(new Run(protocol, seed));

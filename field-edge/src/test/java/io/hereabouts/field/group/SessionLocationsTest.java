@@ -103,6 +103,28 @@ class SessionLocationsTest {
     }
 
     @Test
+    void shouldEvictASessionAgainThatTheBrokerHasAcquiredAfterItsEviction() {
+        locations.heard(CLIENT, session(THERE, true), MOVING, 0);
+        assertThat(locations.hasLeftover(CLIENT, MOVING)).isTrue();
+
+        assertThat(locations.changed(CLIENT, CONNECTED, 0)).containsExactly(new Evict(THERE, true));
+        assertThat(locations.changed(CLIENT, new Local(false, /* isEvicted= */ true, session(HERE, true)), 0))
+                .isEmpty();
+        assertThat(locations.hasLeftover(CLIENT, NOTHING)).isFalse();
+    }
+
+    @Test
+    void shouldNotWithdrawASessionThatTheBrokerHasRefusedToResume() {
+        var mft = new SessionLocations(HERE, /* replicates= */ false);
+        mft.heard(CLIENT, session(THERE, false), NOTHING, 0);
+        mft.connecting(CLIENT, RESUME, 0);
+
+        assertThat(mft.changed(CLIENT, NOTHING, 0)).isEmpty();
+        assertThat(mft.connecting(CLIENT, RESUME, 0)).startsWith(new Offer(session(THERE, false)));
+        assertThat(mft.changed(CLIENT, CONNECTED, 0)).containsExactly(new Announce(session(HERE, true)));
+    }
+
+    @Test
     void shouldKeepTheWireFormatOfTheHeader() {
         // The CBOR array ["tram", ["anna"], "acl", 60, true]
         Filter header = Filter.of("$hereabouts/session", "n2R0cmFtgWRhbm5hY2FjbBg89f8=");

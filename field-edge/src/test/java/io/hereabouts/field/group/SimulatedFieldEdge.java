@@ -80,6 +80,7 @@ final class SimulatedFieldEdge implements Protocol.Host {
     private SessionLocations locations;
     private UnhandledAnnouncements unhandled = new UnhandledAnnouncements();
     private boolean isMoving;
+    private int evictionsWhileMoving;
 
     // The following fields survive a crash.
     private final List<Entry> routedHere = new ArrayList<>();
@@ -155,6 +156,10 @@ final class SimulatedFieldEdge implements Protocol.Host {
 
     /** Begins a CONNECT without Clean Start. A client that gets a new session subscribes again. */
     void connect() {
+        if (locations.hasLeftover(CLIENT, local())) {
+            connection = Connection.NONE;
+            return;
+        }
         connection = Connection.AWAITS_CONNACK;
         List<Action> actions =
                 locations.connecting(CLIENT, new Connect(null, false, EXPIRY_SECONDS), clock.getAsLong());
@@ -237,7 +242,7 @@ final class SimulatedFieldEdge implements Protocol.Host {
         loop.add(() -> {
             journalThread.add(() -> unhandled.handled(CLIENT));
             Announcement announced = Announcement.of(filters).orElse(null);
-            boolean wasConnected = connection != Connection.NONE;
+            boolean wasConnected = connection != Connection.NONE && !locations.hasLeftover(CLIENT, local());
             perform(locations.heard(CLIENT, announced, local(), clock.getAsLong()));
             if (wasConnected && connection == Connection.NONE) {
                 assertThat(announced != null && announced.header().connected())
@@ -317,7 +322,11 @@ final class SimulatedFieldEdge implements Protocol.Host {
         node.protocol.appended(ownCursor);
     }
 
+    /** Every second eviction misses a session that the broker is still acquiring, as the real broker's can. */
     private void evict() {
+        if (isMoving && ++evictionsWhileMoving % 2 == 1) {
+            return;
+        }
         session = null;
         offered = null;
         isMoving = false;

@@ -191,7 +191,8 @@ public final class SimulatedGroup {
         }
     }
 
-    private boolean step() {
+    /** Delivers one message in flight, and returns false if there is none. */
+    public boolean step() {
         queues.values().removeIf(Deque::isEmpty);
         if (queues.isEmpty()) {
             return false;

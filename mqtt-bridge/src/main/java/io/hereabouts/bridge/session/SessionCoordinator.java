@@ -95,7 +95,7 @@ final class SessionCoordinator implements OwnClaim.Driver {
                 .ifPresent(before -> close(before, false, before.request().expirySeconds()));
         if (draining) {
             refuseWhileDraining(connection);
-        } else if (transfer.isStoringEviction(client)) {
+        } else if (transfer.isRemoving(client)) {
             connection.refuse(
                     "session_unavailable",
                     ReasonCode.SERVER_UNAVAILABLE,

@@ -48,6 +48,11 @@ public final class SessionTransfer {
          */
         void connecting(ClientConnection.Request request);
 
+        /** Returns whether the listener has yet to {@link #evict} a session of the client. */
+        default boolean isRemoving(String client) {
+            return false;
+        }
+
         /** Called when a record of the client's session has been stored. */
         void changed(String client);
     }
@@ -184,17 +189,17 @@ public final class SessionTransfer {
     }
 
     /**
-     * Returns whether an eviction of the client has yet to be stored. The edge must refuse a CONNECT until then.
-     * Otherwise the CONNECT would take the session back from the other edge, and the eviction would delete the only
-     * copy.
+     * Returns whether an eviction of the client has yet to begin or to be stored. The edge must refuse a CONNECT until
+     * then. Otherwise the CONNECT would take the session back from the other edge, and the eviction would delete the
+     * only copy.
      */
-    boolean isStoringEviction(String client) {
-        return evictions.containsKey(client);
+    boolean isRemoving(String client) {
+        return evictions.containsKey(client) || listeners.stream().anyMatch(each -> each.isRemoving(client));
     }
 
     /** Returns whether {@link #evict} has begun to remove the client's session, and its records still exist. */
     public boolean isEvicted(String client) {
-        return isStoringEviction(client) || registry.find(client, TAKEN).isPresent();
+        return evictions.containsKey(client) || registry.find(client, TAKEN).isPresent();
     }
 
     private void put(String client, String claim, String part, byte[] value) {
