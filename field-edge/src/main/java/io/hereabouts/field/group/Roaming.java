@@ -30,6 +30,7 @@ import io.hereabouts.field.overlay.Codec;
 import io.hereabouts.field.overlay.Entry;
 import io.hereabouts.field.overlay.Filter;
 import io.hereabouts.field.overlay.VersionVector;
+import io.hereabouts.field.overlay.replicate.Replicate;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.StoredQueue;
@@ -62,6 +63,11 @@ import java.util.function.LongSupplier;
 public final class Roaming implements SessionTransfer.Listener {
     private static final String CURSOR = "cursor/";
     private static final Duration CHECKPOINT = Duration.ofSeconds(10);
+    private static final Duration FORGETTING = Duration.ofMinutes(10);
+
+    /** The time for which the end of a session is kept for the edges that are out of range. */
+    private static final Duration KEEP_ENDED = Duration.ofDays(30);
+
     private static final long REPLAY_BYTES = 1L << 20;
 
     /**
@@ -135,6 +141,7 @@ public final class Roaming implements SessionTransfer.Listener {
         loop.every(EdgeLoop.TICK, () -> locations.arriving().forEach(this::poll));
         if (group.replicates()) {
             loop.every(CHECKPOINT, this::checkpoint);
+            thread.every(FORGETTING, this::forgetEndedSessions);
         }
     }
 
@@ -254,6 +261,12 @@ public final class Roaming implements SessionTransfer.Listener {
         if (group.replicates()) {
             journal.put(CURSOR + client, new byte[0]);
         }
+    }
+
+    private void forgetEndedSessions() {
+        long before = loop.now() - KEEP_ENDED.toMillis();
+        journal.forgetEmptyStates(Replicate.keyOf(""), before);
+        journal.forgetEmptyStates(CURSOR, before);
     }
 
     private void releaseCursor(String client) {

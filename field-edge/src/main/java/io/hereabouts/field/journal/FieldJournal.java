@@ -12,6 +12,7 @@ import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.mqtt.RetainedAge;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.SchemaIds;
@@ -47,6 +48,7 @@ public final class FieldJournal implements Journal {
 
     private static final Logger LOG = LoggerFactory.getLogger(FieldJournal.class);
     static final String IDENTITY = "identity";
+    private static final String FORGOTTEN = "forgotten-version";
     private static final String STATE = "s";
     private static final String RETAINED = "r";
 
@@ -58,6 +60,9 @@ public final class FieldJournal implements Journal {
      * block the replication of all later entries.
      */
     private static final int MAX_STATE_BYTES = 5 << 20;
+
+    /** The limit for one call of {@link #forgetEmptyStates}, during which publications wait. */
+    private static final int MAX_FORGOTTEN = 5_000;
 
     private record Owner(String edge, int run) {}
 
@@ -94,6 +99,9 @@ public final class FieldJournal implements Journal {
     private long epoch = random.nextLong() | 1;
     private long sequence;
 
+    /** A version that supersedes all values which {@link #forgetEmptyStates} has removed; 0 if there were none. */
+    private long forgottenVersion;
+
     /**
      * Loads the edge's runs and retained messages from the store. If the journal was written under another edge id, new
      * runs are started. The journal may then be a copy from another edge, which still appends to the old runs.
@@ -108,6 +116,7 @@ public final class FieldJournal implements Journal {
         store.value(IDENTITY, Owner.class)
                 .filter(owner -> owner.edge.equals(config.edge().value()))
                 .ifPresentOrElse(owner -> run = owner.run, this::beginRuns);
+        forgottenVersion = store.value(FORGOTTEN, Long.class).orElse(0L);
         forEachRetained(row -> account(row.pin(), row.entry()));
     }
 
@@ -321,10 +330,9 @@ public final class FieldJournal implements Journal {
         RetainedKey key = new RetainedKey(publication.getTopic(), relayed.getKey());
         String pin = pin(key);
         boolean clears = !publication.getPayload().hasRemaining();
-        if (relayed.getRetained() && isInBacklog(store.pinned(pin))) {
-            // A retained message from the uplink is ignored while one with the same key waits to be uploaded. The
-            // waiting message is newer, and will replace the other one in Kafka.
-            return store(entry, "", "", false);
+        if (isOutdated(relayed, publication, pin)) {
+            // Subscribers would take an empty message for the clearing of the newer message.
+            return store(entry, relayed.getRetained() || clears ? "" : id, "", false);
         }
         if (!clears && !canRetain(key, entry.body().length)) {
             return store(entry, relayed.getRetained() ? "" : id, "", false);
@@ -336,9 +344,22 @@ public final class FieldJournal implements Journal {
         return stored;
     }
 
-    private boolean isInBacklog(JournalStore.@Nullable Row row) {
+    /**
+     * Returns whether a message from the uplink is older than the one that a client of the group has retained. After
+     * that one's upload, the uplink has compared the two, so what it sends as the retained message always wins.
+     */
+    private boolean isOutdated(RelayedPublication relayed, Publication publication, String pin) {
+        JournalStore.Row row = UplinkProtocol.isFromUplink(relayed) ? store.pinned(pin) : null;
         return row != null
-                && Entry.mustBeUploaded(row.entry().run())
+                && (!relayed.getRetained() || isInBacklog(row))
+                && ParsedRow.of(row, config.names())
+                        .filter(current -> !UplinkProtocol.isFromUplink(current.relayed()))
+                        .filter(current -> current.publication().getEventTime() > publication.getEventTime())
+                        .isPresent();
+    }
+
+    private boolean isInBacklog(JournalStore.Row row) {
+        return Entry.mustBeUploaded(row.entry().run())
                 && row.entry().counter() > store.uploaded().get(row.entry().run());
     }
 
@@ -410,8 +431,8 @@ public final class FieldJournal implements Journal {
 
     /**
      * Returns the entry of a row, ready to be sent to a peer or the uplink. The time that the publication has spent in
-     * this journal is subtracted from its Message Expiry Interval. A publication that another release has written is
-     * converted, because the uplink may not know that release.
+     * this journal is subtracted from its Message Expiry Interval, and added to its {@link RetainedAge}. A publication
+     * that another release has written is converted, because the uplink may not know that release.
      */
     public Entry outgoing(JournalStore.Row row) {
         Entry entry = row.entry();
@@ -421,14 +442,20 @@ public final class FieldJournal implements Journal {
         try {
             RelayedPublication relayed = Framing.decode(entry.body(), RelayedPublication.class);
             Long expiresIn = relayed.getExpiresIn();
+            boolean needsAge = !row.pin().isEmpty() && Entry.mustBeUploaded(entry.run());
             if (expiresIn == null
+                    && !needsAge
                     && Framing.hasSchemaId(ByteBuffer.wrap(entry.body()), SchemaIds.RELAYED_PUBLICATION)
                     && Framing.hasSchemaId(relayed.getPublication(), SchemaIds.PUBLICATION)) {
                 return entry;
             }
             Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
+            long waited = Math.max(0, loop.now() - row.receivedAt());
+            if (needsAge) {
+                publication.put("userProperties", RetainedAge.increased(publication, waited));
+            }
             RelayedPublication outgoing = RelayedPublication.newBuilder(relayed)
-                    .setExpiresIn(expiresIn == null ? null : expiresIn - Math.max(0, loop.now() - row.receivedAt()))
+                    .setExpiresIn(expiresIn == null ? null : expiresIn - waited)
                     .setPublication(ByteBuffer.wrap(Framing.encode(publication)))
                     .build();
             return new Entry(entry.run(), entry.counter(), entry.name(), 0, Framing.encode(outgoing));
@@ -518,8 +545,30 @@ public final class FieldJournal implements Journal {
         Entry present = state(key);
         // After the recovery of a damaged journal, a key without a value starts at a high version. Peers may still have
         // a value that this journal has lost, and the new value must supersede it.
-        long version = present == null ? 1 + store.recoveredBefore() : present.nextVersion(run + 1);
+        // The same holds for a forgotten value.
+        long version = present == null
+                ? Math.max(1 + store.recoveredBefore(), forgottenVersion)
+                : present.nextVersion(run + 1);
         store(own(run + 1, key, version, body), "", STATE + key, true);
+    }
+
+    /**
+     * Removes the state keys with this prefix whose value has been empty since before a time, in milliseconds since
+     * 1970. Their entries can then be trimmed like publications. A peer does not send an older value again, because the
+     * version vector covers it.
+     */
+    public void forgetEmptyStates(String prefix, long before) {
+        List<JournalStore.Row> rows = new ArrayList<>();
+        store.forEachPinned(STATE + prefix, row -> {
+            if (row.entry().body().length == 0 && row.receivedAt() < before && rows.size() < MAX_FORGOTTEN) {
+                rows.add(row);
+            }
+        });
+        rows.forEach(
+                row -> forgottenVersion = Math.max(forgottenVersion, row.entry().version() + 1));
+        if (!rows.isEmpty() && store.put(Map.of(FORGOTTEN, Codec.encode(forgottenVersion)), /* durable= */ true)) {
+            rows.forEach(store::unpin);
+        }
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.RetainedAge;
+import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -66,6 +68,7 @@ class FieldJournalTest {
                 key,
                 publication(payload)
                         .setPublicationId("id-" + payload)
+                        .setEventTime(1_000)
                         .setRetain(true)
                         .build(),
                 false);
@@ -118,6 +121,59 @@ class FieldJournalTest {
         journal.uploaded(journal.run(), 1);
         downloadRetained("bus/7", "newer");
         assertThat(retained()).containsExactly("newer");
+    }
+
+    @Test
+    void shouldKeepTheNewerOfItsOwnAndADownloadedRetainedMessage() throws Exception {
+        retain("bus/7", "own");
+        downloadLive("older", 999);
+        downloadLive("", 998);
+        assertThat(retained()).containsExactly("own");
+        assertThat(payloads(store.read(0, Long.MAX_VALUE))).containsExactly("own", "older");
+
+        downloadLive("newer", 1_001);
+        assertThat(retained()).containsExactly("newer");
+    }
+
+    private void downloadLive(String payload, long time) throws UndecodableException {
+        journal.receive(relayed(publication(payload)
+                        .setPublicationId("at" + time)
+                        .setEventTime(time)
+                        .setRetain(true))
+                .setEpoch(0)
+                .build());
+    }
+
+    @Test
+    void shouldSendARetainedMessageWithTheTimeThatItHasWaited() throws Exception {
+        retain("bus/7", "own");
+        JournalStore.Row row = store.read(0, Long.MAX_VALUE).getFirst();
+
+        Entry sent = journal.outgoing(new JournalStore.Row(0, row.entry(), 40_000, "id", row.pin()));
+        Entry relayed = journal.outgoing(new JournalStore.Row(0, sent, 99_000, "id", row.pin()));
+
+        RelayedPublication upload = Framing.decode(relayed.body(), RelayedPublication.class);
+        assertThat(RetainedAge.in(Framing.decode(upload.getPublication(), Publication.class)))
+                .hasValue(61_000);
+        assertThat(RetainedAge.in(UplinkProtocol.unwrap(upload, 0, UserPropertyNames.DEFAULT)))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldForgetAnEndedSessionAndSupersedeItAtPeersThatStillHaveIt() {
+        Entry ended = new Entry(peerRun() + 1, 1, "subscriber/ended", 5 << 20, new byte[0]);
+        journal.append(ended);
+        journal.put("subscriber/live", new byte[1]);
+
+        journal.forgetEmptyStates("subscriber/", 100_000);
+        assertThat(journal.states("subscriber/")).hasSize(2);
+        journal.forgetEmptyStates("subscriber/", 100_001);
+        assertThat(journal.states("subscriber/")).map(Entry::name).containsExactly("subscriber/live");
+
+        store.close();
+        open();
+        journal.put("subscriber/ended", new byte[1]);
+        assertThat(journal.states("subscriber/ended")).singleElement().matches(next -> next.supersedes(ended));
     }
 
     @Test

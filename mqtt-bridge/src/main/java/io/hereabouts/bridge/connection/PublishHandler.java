@@ -320,7 +320,8 @@ final class PublishHandler implements PublishIntake {
                 : DONE;
         Publication publication = reader.record(
                 authorized, position == null ? own.withFallbackLocation(fallbackLocation(authorized, isEntity)) : own);
-        CompletableFuture<Void> stored = write.of(publication);
+        CompletableFuture<Void> stored =
+                write.of(publishing.retainedUnlessOutdatedReplay(authorized.key(), publication));
         if (position != null && Keys.isEntity(authorized.key())) {
             publishing.places().noteFix(authorized.key(), publication);
         }

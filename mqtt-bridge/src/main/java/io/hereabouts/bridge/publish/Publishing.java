@@ -13,11 +13,17 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.DropReason;
+import io.hereabouts.schemas.mqtt.EventTimeProperty;
+import io.hereabouts.schemas.mqtt.NewPlace;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
+import io.hereabouts.schemas.mqtt.RetainedAge;
+import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.DecodedSize;
 import io.hereabouts.schemas.record.Framing;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -74,6 +80,9 @@ public final class Publishing {
     /** The estimated memory of a waiting publication, in addition to its content. */
     private static final int WAITING_BYTES = 512;
 
+    /** The difference that synchronized clocks can have. */
+    private static final long MAX_SKEW_MILLIS = 5_000;
+
     private final SharedBudget unstoredQos2 = new SharedBudget(MAX_QOS_2_BYTES);
     private final EdgeMetrics metrics;
     private final BooleanSupplier kafkaDown;
@@ -82,6 +91,7 @@ public final class Publishing {
     private final RetainedSink retained;
     private final RetainedClearing clearing;
     private final PublishRules rules;
+    private final UserPropertyNames names;
     private final UserProperty willMark;
     private final EntityPoints points;
     private final OwnPositions ownPositions;
@@ -119,6 +129,7 @@ public final class Publishing {
         this.retained = retained;
         this.clearing = new RetainedClearing(config.edge(), config.names(), retained, this::writeAndCount);
         this.rules = new PublishRules(config.names().entity(), known);
+        this.names = config.names();
         this.willMark = new UserProperty(config.names().will(), "true");
     }
 
@@ -213,6 +224,37 @@ public final class Publishing {
         }
         metrics.refused("publish", Reason.RETAINED_FULL.tag());
         return Publication.newBuilder(publication).setRetain(false).build();
+    }
+
+    /** Returns the publication, but without RETAIN if it is replayed and a newer live message is retained. */
+    public Publication retainedUnlessOutdatedReplay(String key, Publication publication) {
+        if (!publication.getRetain() || !ReplayedProperty.isIn(publication, names)) {
+            return publication;
+        }
+        boolean isOutdated = retained.retainedMessage(new RetainedKey(publication.getTopic(), key))
+                .filter(current -> !ReplayedProperty.isIn(current, names))
+                .filter(live -> EventTimeProperty.timeOf(live, names) > EventTimeProperty.timeOf(publication, names))
+                .isPresent();
+        return isOutdated ? Publication.newBuilder(publication).setRetain(false).build() : publication;
+    }
+
+    /**
+     * Returns whether a field edge has uploaded a change of a retained message that is older than the current message.
+     * The uploads of one field edge are in order, whatever its clock says.
+     *
+     * @param age the upload's {@link RetainedAge}, which corrects a clock that is behind
+     * @param now milliseconds since 1970
+     */
+    public boolean isOutdatedUpload(String key, Publication upload, OptionalLong age, long now) {
+        if (!upload.getRetain() && NewPlace.in(upload) == null) {
+            return false;
+        }
+        long time = age.isPresent() ? Math.max(upload.getEventTime(), now - age.getAsLong()) : upload.getEventTime();
+        // A message from the future has come from a clock that is ahead, and must not block later messages.
+        return retained.retainedMessage(new RetainedKey(upload.getTopic(), key))
+                .filter(current -> !current.getEdge().equals(upload.getEdge()))
+                .filter(current -> current.getEventTime() > time && current.getEventTime() <= now + MAX_SKEW_MILLIS)
+                .isPresent();
     }
 
     private long retainedGrowth(@Nullable String user, String key, Publication publication) {

@@ -104,6 +104,11 @@ public final class FieldEdges {
         return Message.of(relayed.getKey(), publication, 0).publication();
     }
 
+    /** Returns the time by this edge's clock, in milliseconds since 1970. */
+    public long now() {
+        return loop.now();
+    }
+
     /** Deduplicates and orders the uploads of one connection. Not thread-safe. */
     public interface Upload {
         /**

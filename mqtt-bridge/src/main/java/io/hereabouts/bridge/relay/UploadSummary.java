@@ -8,10 +8,12 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RelayedPublication;
 import io.hereabouts.schemas.kafka.Keys;
+import io.hereabouts.schemas.mqtt.RetainedAge;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entities the publication's entity id, or an empty list if it has none
  * @param geofence the text of the geofence, not validated yet; null if there is none
+ * @param age the {@link RetainedAge} in milliseconds
  */
 public record UploadSummary(
         String publisher,
         String topic,
         List<String> entities,
         boolean hasLocation,
-        @Nullable String geofence) {
+        @Nullable String geofence,
+        OptionalLong age) {
 
     /**
      * The number of bytes by which an upload can exceed the original PUBLISH. An upload also contains the client id,
@@ -64,7 +68,8 @@ public record UploadSummary(
                 publication.getTopic(),
                 Keys.isEntity(relayed.getKey()) ? List.of(relayed.getKey()) : List.of(),
                 publication.getLocation() != null,
-                publication.getGeofence());
+                publication.getGeofence(),
+                RetainedAge.in(publication));
     }
 
     private static void checkEnvelope(RelayedPublication relayed) {

@@ -47,7 +47,7 @@ final class RelayedProperties {
             } else if (names.reserved().contains(name)) {
                 isGenuine = fromUplink && name.equals(names.kafkaTopic());
             } else {
-                isGenuine = !name.equals(names.entity());
+                isGenuine = !name.equals(names.entity()) && !RetainedAge.isAge(property);
             }
             if (isGenuine) {
                 kept.add(property);

@@ -33,6 +33,7 @@ import io.hereabouts.schemas.avro.UserProperty;
 import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.kafka.WillHeader;
 import io.hereabouts.schemas.mqtt.ClearedContent;
+import io.hereabouts.schemas.mqtt.RetainedAge;
 import io.hereabouts.schemas.mqtt.UplinkProtocol;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -521,6 +522,49 @@ class FieldEdgeIT {
                 .isEqualTo(0x90);
         assertThat(upload(relay, forged(topic))).isEqualTo(Ack.SUCCESS);
         awaitPayloads(office, "forged");
+    }
+
+    @Test
+    void shouldKeepANewerRetainedMessageWhenAnOlderOneIsUploadedOrReplayed() {
+        String topic = stack.name("newest");
+        MqttTestClient relay = connectRelay();
+        MqttTestClient depot = stack.client(west, "depot");
+        MqttTestClient office = stack.subscriber(west, topic);
+        Function<String, Publication.Builder> old = payload -> forged(topic)
+                .setPublicationId("id-" + payload)
+                .setRetain(true)
+                .setEventTime(1_000)
+                .setPayload(UTF_8.encode(payload));
+        depot.blocking()
+                .publish(MqttPackets.message(topic, QOS_1, "live", "entity", "pirate/1")
+                        .extend()
+                        .retain(true)
+                        .build());
+        await().until(() -> retainedOn(west, topic).equals(List.of("live")));
+
+        assertThat(upload(relay, old.apply(""))).isEqualTo(Ack.SUCCESS);
+        assertThat(upload(relay, old.apply("uploaded"))).isEqualTo(Ack.SUCCESS);
+        depot.blocking()
+                .publish(MqttPackets.message(
+                                topic,
+                                QOS_1,
+                                "replayed",
+                                "entity",
+                                "pirate/1",
+                                "replayed",
+                                "true",
+                                "event-time",
+                                "2024-03-01T10:15:00Z")
+                        .extend()
+                        .retain(true)
+                        .build());
+        await().until(() -> office.payloads().containsAll(List.of("uploaded", "replayed")));
+        assertThat(office.payloads()).doesNotContain("");
+        assertThat(retainedOn(west, topic)).containsExactly("live");
+
+        Publication.Builder ofSlowClock = old.apply("new");
+        upload(relay, ofSlowClock.setUserProperties(RetainedAge.increased(ofSlowClock.build(), 0)));
+        await().until(() -> retainedOn(west, topic).equals(List.of("new")));
     }
 
     private MqttTestClient connectRelay() {

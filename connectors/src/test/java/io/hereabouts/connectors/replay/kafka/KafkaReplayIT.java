@@ -3,6 +3,7 @@ package io.hereabouts.connectors.replay.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.hereabouts.cluster.publish.KafkaPublicationSink;
 import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
@@ -17,10 +18,12 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.runtime.kafka.GenerationsTopic;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
+import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Entity;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
@@ -47,6 +50,48 @@ class KafkaReplayIT {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void shouldNotReplaceANewerLiveRetainedMessage() throws Exception {
+        Path file = Files.writeString(directory.resolve("old.csv"), "id,at\na,1709288100000\nb,1709288100000\n");
+        RowMapping mapping = RowMapping.parse("""
+                {"entity": "{/id}", "to": "s", "time": "/at", "time-format": "epoch-millis", "retain": true}""");
+        try (ReplayKafka kafka = new ReplayKafka()) {
+            try (TopicAdmin admin = new TopicAdmin(kafka.connection(), kafka.topics)) {
+                admin.create(kafka.topics.fixed());
+            }
+            try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics)) {
+                sink.send(EntityId.of("a"), liveRetained(1_709_288_100_001L));
+                sink.send(EntityId.of("b"), liveRetained(1_709_288_099_999L));
+                sink.flush();
+            }
+
+            assertThat(kafka.replay(ReplayConfig.of(List.of(file), mapping), 50).acknowledged())
+                    .isEqualTo(2);
+
+            List<String> retained = new ArrayList<>();
+            TopicReader.readAll(
+                    kafka.connection(),
+                    kafka.topics.retained(),
+                    record -> retained.add(assertDoesNotThrow(() -> RetainedKey.parse(record.key()))
+                            .entity()));
+            assertThat(retained).containsExactlyInAnyOrder("a", "b", "b");
+        }
+    }
+
+    private static Publication liveRetained(long time) {
+        return Publication.newBuilder()
+                .setTopic("s")
+                .setPublicationId("id" + time)
+                .setPublisher("sensor")
+                .setEdge("east")
+                .setQos(1)
+                .setRetain(true)
+                .setEventTime(time)
+                .setUserProperties(List.of())
+                .setPayload(ByteBuffer.allocate(1))
+                .build();
+    }
 
     @Test
     void shouldWriteEachRowOnceInItsPartitionAndInTimeOrderForEachEntity() throws Exception {

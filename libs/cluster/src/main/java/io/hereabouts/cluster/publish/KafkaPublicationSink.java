@@ -65,6 +65,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final GenerationsTopic generations;
     private final ReplayThrottle throttle;
     private final @Nullable LazyPlaces places;
+    private final LiveRetainedTimes live;
     private final int inFlight;
     private final Semaphore permits;
     private final AtomicLong acknowledged = new AtomicLong();
@@ -80,11 +81,13 @@ public final class KafkaPublicationSink implements PublicationSink {
             ReplayThrottle throttle,
             TopicCatalogue topics,
             @Nullable LazyPlaces places,
+            LiveRetainedTimes live,
             Supplier<Optional<String>> fullDisk,
             int inFlight) {
         this.fullDisk = fullDisk;
         this.started = started;
         this.places = places;
+        this.live = live;
         this.producer = producer;
         this.generations = generations;
         this.throttle = throttle;
@@ -138,8 +141,18 @@ public final class KafkaPublicationSink implements PublicationSink {
             Supplier<Optional<String>> fullDisk = names != null
                     ? started.add(KafkaDisks.watch(kafka, "hereabouts-replay-disks", topics, line -> {}))::full
                     : Optional::empty;
+            var live =
+                    new LiveRetainedTimes(kafka, topics.retained(), names == null ? UserPropertyNames.DEFAULT : names);
             return new KafkaPublicationSink(
-                    started, new OrderedProducer(settings), generations, throttle, now, places, fullDisk, inFlight);
+                    started,
+                    new OrderedProducer(settings),
+                    generations,
+                    throttle,
+                    now,
+                    places,
+                    live,
+                    fullDisk,
+                    inFlight);
         } catch (TimeoutException | KafkaException e) {
             started.close();
             throw new SinkFailedException(String.valueOf(e.getMessage()), e);
@@ -200,6 +213,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         Publication located = publication;
         try {
             located = places == null ? publication : places.locate(entity.value(), publication);
+            located = live.retainedUnlessOutdated(entity.value(), located);
         } catch (InterruptException e) {
             throw interrupted(e);
         } catch (KafkaException | IllegalStateException e) {
