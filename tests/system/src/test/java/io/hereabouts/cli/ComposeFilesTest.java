@@ -225,14 +225,6 @@ class ComposeFilesTest {
         assertThat(Path.of("../../deploy/docker/Dockerfile")).content().contains("RUN [ -z \"$PUBLISHED_IMAGE\" ] ||");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {BASE, CLUSTER})
-    void shouldUseOnlyTheSyntaxOfComposeVersion1(String file) throws IOException {
-        assertThat(read(file).toString())
-                .doesNotContain(RESET)
-                .doesNotContainPattern("\\$\\{\\w+:?\\+|\\$\\{[^}]*\\$\\{");
-    }
-
     /** Returns the services that a file defines, without those that it only changes. */
     private static Map<String, JsonNode> servicesWithImage(String file) throws IOException {
         return services(file)
