@@ -16,8 +16,8 @@ kafka:
   existingSecret: ""
 
 postgis:
-  # A JDBC URL. Without one, the world model is stored in Kafka and loaded into memory, and the history lasts only as
-  # long as the console's pod.
+  # A JDBC URL. Without one, the world model is stored in Kafka and loaded into memory, and the history is in the
+  # console's volume.
   url: ""
   user: hereabouts
   # A Secret with the user's password, and the key of that password.
@@ -54,7 +54,8 @@ mqtt:
     loadBalancerSourceRanges: []
   tls:
     # A Secret of type kubernetes.io/tls with the edges' certificate and key, such as one of cert-manager.
-    # All keys of the Secret are mounted in /etc/hereabouts/tls.
+    # All keys of the Secret are mounted in /etc/hereabouts/tls. If no listener uses TLS, the chart adds the listener
+    # tls inside the cluster.
     certificateSecret: ""
     # In place of certificateSecret, a Secret whose key keystore.p12 contains the certificate and key.
     existingSecret: ""
@@ -115,6 +116,12 @@ console:
     # While the console imports a GIS file, GDAL can take another 1 GiB.
     limits: {memory: 2560Mi}
   env: []
+  # A volume for the history, which may take a quarter of it. "auto" creates the volume unless postgis.url is set. With
+  # false and without PostGIS, the history lasts only as long as the pod. "helm uninstall" does not delete the volume.
+  persistence:
+    enabled: auto
+    size: 20Gi
+    storageClass: ""
   ingress:
     enabled: false
     host: ""

@@ -37,10 +37,25 @@ labels:
   {{- include "hereabouts.labels" . | nindent 2 }}
 {{- end }}
 
+{{/* "true" if the pods of a component have a persistent volume for their data, and otherwise empty. */}}
+{{- define "hereabouts.persistent" -}}
+{{- $enabled := dig "persistence" "enabled" false (get .Values .component | default dict) | toString }}
+{{- if or (eq $enabled "true") (and (eq $enabled "auto") (not .Values.postgis.url)) }}true{{ end }}
+{{- end }}
+
+{{/* The listeners inside the cluster, separated by commas. An edge refuses a certificate that no listener uses. */}}
+{{- define "hereabouts.internalListeners" -}}
+{{- $mqtt := .Values.mqtt }}
+{{- $all := concat $mqtt.listeners (ternary $mqtt.external.listeners list $mqtt.external.enabled) }}
+{{- join "," $mqtt.listeners }}
+{{- if and $mqtt.tls.certificateSecret (not (or (has "tls" $all) (has "secure-websocket" $all))) }},tls{{ end }}
+{{- end }}
+
 {{/* The listeners of the edges, separated by commas: those of both MQTT Services. */}}
 {{- define "hereabouts.listeners" -}}
 {{- $external := .Values.mqtt.external }}
-{{- concat .Values.mqtt.listeners (ternary $external.listeners list $external.enabled) | uniq | join "," }}
+{{- $internal := include "hereabouts.internalListeners" . | splitList "," }}
+{{- concat $internal (ternary $external.listeners list $external.enabled) | uniq | join "," }}
 {{- end }}
 
 {{/* The port of the listener whose name is the argument. */}}

@@ -246,7 +246,7 @@ spec:
   volumes:
     - name: tmp
       emptyDir: {}
-    {{- if not (dig "persistence" "enabled" false $own) }}
+    {{- if not (include "hereabouts.persistent" .) }}
     - name: data
       emptyDir: {}
     {{- end }}

@@ -13,6 +13,15 @@
       "Set security.existingSecret, or accept that with security.allowUnauthenticated=true.") }}
 {{- end }}
 
+{{- /* A rolling update would run a release before 5.0.0 on data that it cannot read. "helm template" finds nothing. */}}
+{{- $edges := lookup "apps/v1" "StatefulSet" .Release.Namespace (print (include "hereabouts.fullname" .) "-edge") }}
+{{- $running := dig "metadata" "labels" "app.kubernetes.io/version" "" $edges }}
+{{- if regexMatch `^[1-4]\.` $running }}
+  {{- fail (cat "Hereabouts" $running "cannot run beside this release. Read docs/guides/upgrading.md, and stop it with:"
+      "kubectl -n" .Release.Namespace "delete deployments,statefulsets --cascade=foreground"
+      (print "-l app.kubernetes.io/name=hereabouts,app.kubernetes.io/instance=" .Release.Name)) }}
+{{- end }}
+
 {{- if and .Values.postgis.existingSecret (not .Values.postgis.url) }}
   {{- fail "postgis.existingSecret is set, but postgis.url is not. Set the JDBC URL of your database." }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{- range $name := list "router" "resolver" "console" "source" }}
 {{- $own := get $.Values $name }}
 {{- $component := set (omit $) "component" $name }}
-{{- if dig "enabled" true $own }}
+{{- if and (dig "enabled" true $own) (not (include "hereabouts.persistent" $component)) }}
 ---
 apiVersion: apps/v1
 kind: Deployment

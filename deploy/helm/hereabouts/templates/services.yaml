@@ -6,7 +6,7 @@ metadata:
 spec:
   selector:
     {{- include "hereabouts.selectorLabels" $edge | nindent 4 }}
-  {{- include "hereabouts.servicePorts" .Values.mqtt.listeners | nindent 2 }}
+  {{- include "hereabouts.servicePorts" (include "hereabouts.internalListeners" . | splitList ",") | nindent 2 }}
 
 {{- with .Values.mqtt.external }}
 {{- if .enabled }}

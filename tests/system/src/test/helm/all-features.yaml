@@ -32,3 +32,4 @@ affinity:
       nodeSelectorTerms: [{matchExpressions: [{key: pool, operator: In, values: [mqtt]}]}]
 serviceAccountName: default
 webhooks: {existingSecret: webhooks}
+pluginsVolume: {persistentVolumeClaim: {claimName: jars}}

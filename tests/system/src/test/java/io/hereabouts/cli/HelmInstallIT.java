@@ -94,6 +94,45 @@ class HelmInstallIT {
         assertThat(images(namespace)).containsOnly("hereabouts:next");
     }
 
+    @Test
+    void shouldUpgradeFromAReleaseBeforeVersion5OnlyWhenItHasStoppedAndKeepTheVolumeOfTheHistory() throws Exception {
+        String namespace = "old";
+        cluster.createRestrictedNamespace(namespace);
+        String small = "--set=edge.replicas=1,tracker.enabled=false";
+        deploy(namespace, MINIMAL, small).requireSuccess();
+        Map<String, String> installed = pods(namespace);
+        List<JsonNode> claims = cluster.list(namespace, "persistentvolumeclaims");
+        assertThat(names(namespace, "persistentvolumeclaims")).containsExactly("data-hereabouts-console-0");
+        cluster.kubectl(
+                "-n",
+                namespace,
+                "label",
+                "--overwrite",
+                "statefulset/hereabouts-edge",
+                "app.kubernetes.io/version=4.2.0");
+
+        Command.Result refused = deploy(namespace, MINIMAL, small, "--set=image.tag=next");
+
+        assertThat(refused.output()).contains("4.2.0 cannot run beside this release");
+        assertThat(pods(namespace)).isEqualTo(installed);
+
+        cluster.kubectl(
+                refused.output().replaceFirst("(?s).*kubectl (\\V*).*", "$1").split(" ", -1));
+        assertThat(pods(namespace)).isEmpty();
+        deploy(namespace, MINIMAL, small, "--set=image.tag=next").requireSuccess();
+
+        assertThat(images(namespace)).hasSize(4).containsOnly("hereabouts:next");
+        cluster.helm(namespace, HelmInstallIT::succeed, "uninstall", "hereabouts", "--wait", TIMEOUT)
+                .requireSuccess();
+        assertThat(cluster.list(namespace, "persistentvolumeclaims"))
+                .singleElement()
+                .extracting(claim -> claim.at("/metadata/uid"))
+                .isEqualTo(claims.getFirst().at("/metadata/uid"));
+        assertThat(claims.getFirst().at("/metadata/labels").toString())
+                .as("the labels by which the guide deletes the claims")
+                .contains("/name\":\"hereabouts\"", "/instance\":\"hereabouts\"");
+    }
+
     /** Shows that the other tests would notice a pod that violates the profile. */
     @Test
     void shouldCreateNoPodThatViolatesTheRestrictedProfile() throws Exception {

@@ -97,18 +97,8 @@ class HelmProcessesIT {
 
     @Test
     void shouldDeliverByNeighborhoodFromTlsOutsideToTcpInside() throws Exception {
-        // The certificate is for localhost, and not for the address of the pod.
-        InetAddress edgeAsLocalhost = InetAddress.getByAddress(
-                "localhost", InetAddress.getByName(pod("edge").address()).getAddress());
         try (MqttTestClient subscriber = inside("subscriber").build().connect();
-                MqttTestClient publisher = client("hereabouts-mqtt-external", 8883, "publisher")
-                        .credentials("alice", PASSWORD)
-                        .configure(client -> client.serverHost(edgeAsLocalhost)
-                                .sslConfig()
-                                .trustManagerFactory(PemFiles.trust("certificate", edgeKey.certificate()))
-                                .applySslConfig())
-                        .build()
-                        .connect()) {
+                MqttTestClient publisher = connectWithTls("publisher")) {
             subscriber.subscribe("traffic/#", MqttQos.AT_LEAST_ONCE, "neighborhood", TownNeighborhood.DESCRIPTOR);
 
             publisher.publish("traffic/now", MqttQos.AT_LEAST_ONCE, "outside", "entity", "zone/2");
@@ -158,15 +148,31 @@ class HelmProcessesIT {
     }
 
     @Test
-    void shouldStopAnEdgeWithinTheGracePeriodAndRestartItWithItsIdAndSessions() throws Exception {
+    void shouldStopAnEdgeWithinTheGracePeriodAndRestartItWithItsIdAndSessionsAndPemFiles() throws Exception {
+        secrets.put(
+                "pem",
+                Map.of(
+                        "tls.crt",
+                        Files.readAllBytes(edgeKey.certificate()),
+                        "tls.key",
+                        Files.readAllBytes(edgeKey.key())));
+        List<String> withPem = new ArrayList<>(values);
+        withPem.add("--set=mqtt.tls.existingSecret=,mqtt.tls.certificateSecret=pem");
         try (MqttTestClient client = inside("persistent").build().startSession(600)) {
             int exitCode = process("edge").terminate(pod("edge").gracePeriod());
+            pods.put(
+                    "edge",
+                    createPod(
+                            Chart.render(withPem.toArray(String[]::new)),
+                            "edge",
+                            pod("edge").address()));
             start("edge");
             awaitProbe("edge", "readinessProbe");
 
             assertThat(exitCode).isEqualTo(ChildProcess.SIGTERM_EXIT_CODE);
             assertThat(client.resumeSession(600)).isTrue();
         }
+        connectWithTls("pem").close();
         assertThat(output(pod("resolver").exec("edges", "list", "-u", "alice", "-P", PASSWORD))
                         .lines())
                 .filteredOn(line -> line.contains("edge-"))
@@ -340,6 +346,20 @@ class HelmProcessesIT {
             assertThat(command.awaitExit(TIMEOUT)).as(command::output).isZero();
             return command.output();
         }
+    }
+
+    private MqttTestClient connectWithTls(String clientId) throws Exception {
+        // The certificate is for localhost, and not for the address of the pod.
+        InetAddress edgeAsLocalhost = InetAddress.getByAddress(
+                "localhost", InetAddress.getByName(pod("edge").address()).getAddress());
+        return client("hereabouts-mqtt-external", 8883, clientId)
+                .credentials("alice", PASSWORD)
+                .configure(client -> client.serverHost(edgeAsLocalhost)
+                        .sslConfig()
+                        .trustManagerFactory(PemFiles.trust("certificate", edgeKey.certificate()))
+                        .applySslConfig())
+                .build()
+                .connect();
     }
 
     private MqttTestClient.Builder inside(String clientId) {

@@ -79,6 +79,61 @@ class HelmValuesIT {
                 .doesNotContain("KEYSTORE");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, mqtt ws mqtts", "true, mqtt ws"})
+    void shouldAddATlsListenerForACertificateThatNoListenerUses(boolean external, String ports) throws IOException {
+        Chart chart = Chart.render(
+                Chart.ALL_FEATURES,
+                "--set=mqtt.tls.existingSecret=,mqtt.tls.certificateSecret=pem,mqtt.external.enabled=" + external);
+
+        assertThat(chart.object("Service", "hereabouts-mqtt").findValuesAsText("targetPort"))
+                .containsExactly(ports.split(" ", -1));
+        assertThat(chart.pod("edge").toString()).contains("MQTT_LISTENERS\",\"value\":\"tcp,websocket,tls");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', auto, true",
+        "'', false, false",
+        "jdbc:postgresql:db, auto, false",
+        "jdbc:postgresql:db, true, true"
+    })
+    void shouldGiveTheConsoleAVolumeUnlessTheHistoryIsInPostgis(String url, String enabled, boolean hasVolume)
+            throws IOException {
+        Chart chart = Chart.render(
+                Chart.ALL_FEATURES,
+                "--set=postgis.existingSecret=,postgis.url=" + url + ",console.persistence.enabled=" + enabled);
+        JsonNode console = chart.object(hasVolume ? "StatefulSet" : "Deployment", "hereabouts-console");
+
+        assertThat(chart.objects())
+                .filteredOn(object -> object.at("/spec/template").equals(chart.pod("console")))
+                .containsExactly(console);
+        assertThat(console.at("/spec/replicas").asInt()).isOne();
+        assertThat(console.at("/spec/volumeClaimTemplates")
+                        .findValuesAsText("name")
+                        .contains("data"))
+                .isEqualTo(hasVolume);
+        assertThat(console.at("/spec/template/spec/volumes")
+                        .findValuesAsText("name")
+                        .contains("data"))
+                .isEqualTo(!hasVolume);
+    }
+
+    @Test
+    void shouldMountThePluginsWhereTheLauncherOfEveryPodLooksForThem() throws IOException {
+        Chart chart =
+                Chart.render(Chart.ALL_FEATURES, "--set=feeds.a.url=https://a,connectors.b.args={source,--from=b}");
+
+        for (String component : "topics edge router resolver tracker console feed connector".split(" ", -1)) {
+            assertThat(chart.pod(component).toString())
+                    .as(component)
+                    .contains(
+                            "{\"name\":\"plugins\",\"mountPath\":\"/opt/hereabouts/plugins\",\"readOnly\":true}",
+                            "{\"name\":\"plugins\",\"persistentVolumeClaim\":{\"claimName\":\"jars\"}}");
+        }
+        assertThat(Chart.ROOT.resolve("deploy/docker/Dockerfile")).content().contains("PATH=/opt/hereabouts/bin:");
+    }
+
     @Test
     void shouldAllowTheNamesOfTheConsolesServiceBesidesThoseInTheSettings() {
         Command.Result result =
