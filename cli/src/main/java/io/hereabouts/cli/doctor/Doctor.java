@@ -42,6 +42,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.locationtech.jts.geom.Coordinate;
 
@@ -53,6 +56,7 @@ import org.locationtech.jts.geom.Coordinate;
 final class Doctor {
 
     private static final Duration ROUND_TRIP_TIMEOUT = Duration.ofSeconds(10);
+    private static final int RIGHTS_TIMEOUT_MILLIS = 15_000;
     private static final String LOG_IN =
             "give -u and -P of a user who may subscribe and publish to hereabouts-doctor/#";
 
@@ -68,6 +72,7 @@ final class Doctor {
     /** The Kafka topics of the current generation, once the check of the Kafka topics has read it. */
     private Optional<TopicCatalogue> routed = Optional.empty();
 
+    private List<String> topicNames = List.of();
     private Optional<PhysicalEntity> entity = Optional.empty();
     private List<EdgeClient> leased = List.of();
     private Optional<ReleasesLog> releases = Optional.empty();
@@ -80,8 +85,7 @@ final class Doctor {
     List<Check> examine() throws InterruptedException {
         boolean kafka = check("kafka", this::kafka);
         check("topics", this::topics, "kafka");
-        ServiceCheck.run(wiring.kafka().bootstrapServers(), routed.orElse(wiring.topics()))
-                .ifPresent(checks::add);
+        ServiceCheck.run(wiring.kafka(), routed.orElse(wiring.topics())).ifPresent(checks::add);
         if (check(ReleasesCheck.NAME, this::releases, "topics")) {
             SchemasCheck.run(releases.orElseThrow(), wiring.kafka(), wiring.topics())
                     .ifPresent(checks::add);
@@ -93,6 +97,7 @@ final class Doctor {
         }
         if (!failedBecauseOf.containsKey("topics")) {
             TruncationCheck.run(wiring.kafka(), wiring.topics()).ifPresent(checks::add);
+            checkRights();
         }
         // An edge without heartbeats is only a warning, because the clients of other edges are not affected.
         warn("leases", this::leases, "topics");
@@ -174,6 +179,11 @@ final class Doctor {
         try (TopicAdmin admin = new TopicAdmin(wiring.kafka(), wiring.topics(), warnings::add)) {
             routed = Optional.of(admin.currentCatalogue());
             List<TopicSpec> installed = admin.installed();
+            topicNames = Stream.of(installed, routed.orElseThrow().changelogs())
+                    .flatMap(List::stream)
+                    .map(TopicSpec::name)
+                    .distinct()
+                    .toList();
             List<String> problems = new ArrayList<>(admin.check(installed));
             problems.addAll(Changelogs.unavailable(wiring.kafka(), routed.orElseThrow()));
             if (!problems.isEmpty()) {
@@ -197,6 +207,17 @@ final class Doctor {
         log.stamp().ifPresent(stamp -> stamp.requireFor("Kafka"));
         releases = Optional.of(log);
         return ReleasesCheck.describe(log, Instant.now());
+    }
+
+    private void checkRights() throws InterruptedException {
+        Map<String, Object> settings = wiring.kafka().base("hereabouts-doctor");
+        // Other checks report a broker that does not answer.
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, RIGHTS_TIMEOUT_MILLIS);
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, RIGHTS_TIMEOUT_MILLIS);
+        try (Admin admin = Admin.create(settings)) {
+            AclsCheck.run(admin, routed.orElseThrow(), topicNames).ifPresent(checks::add);
+            ExpansionCheck.run(admin, routed.orElseThrow()).ifPresent(checks::add);
+        }
     }
 
     private void checkDisks() throws InterruptedException {

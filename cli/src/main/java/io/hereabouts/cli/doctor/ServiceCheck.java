@@ -1,17 +1,21 @@
 package io.hereabouts.cli.doctor;
 
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.utils.Utils;
 
 /**
  * The check {@code service} of {@code doctor}. It recognizes a managed service by its host name, because Kafka's
- * protocol does not reveal the quotas that matter for Hereabouts.
+ * protocol does not reveal the quotas and conventions that matter for Hereabouts.
  */
 final class ServiceCheck {
 
@@ -20,11 +24,38 @@ final class ServiceCheck {
     /** The default quota of an MSK Serverless cluster for the partitions of all compacted topics. */
     private static final int SERVERLESS_QUOTA = 120;
 
+    /** The private and the public port of Amazon MSK for IAM. */
+    private static final Set<Integer> IAM_PORTS = Set.of(9098, 9198);
+
+    private static final Set<String> IAM_MECHANISMS = Set.of("AWS_MSK_IAM", "OAUTHBEARER");
+
+    /** Strimzi names the Service of a cluster {@code CLUSTER-kafka-bootstrap}. */
+    private static final Pattern STRIMZI = Pattern.compile("[^.]+-kafka-bootstrap(\\..*)?");
+
     private ServiceCheck() {}
 
     /** Returns the limits of the service at these bootstrap servers, or empty if none are known. */
-    static Optional<Check> run(String bootstrapServers, TopicCatalogue topics) {
-        String host = Utils.getHost(bootstrapServers.split(",", -1)[0].strip()).toLowerCase(Locale.ROOT);
+    static Optional<Check> run(KafkaConnection kafka, TopicCatalogue topics) {
+        String server = kafka.bootstrapServers().split(",", -1)[0].strip();
+        String host = Utils.getHost(server).toLowerCase(Locale.ROOT);
+        if (host.endsWith(".amazonaws.com")
+                && IAM_PORTS.contains(Utils.getPort(server))
+                && !IAM_MECHANISMS.contains(kafka.settings().getOrDefault(SaslConfigs.SASL_MECHANISM, ""))) {
+            return Optional.of(new Check(
+                    NAME,
+                    Check.State.WARNING,
+                    "Amazon MSK accepts only IAM on this port; add the jar of aws-msk-iam-auth, and set"
+                            + " sasl.mechanism=AWS_MSK_IAM (see 'Amazon MSK' in the production guide)",
+                    0));
+        }
+        if (STRIMZI.matcher(host).matches()) {
+            return Optional.of(new Check(
+                    NAME,
+                    Check.State.HINT,
+                    "if this Kafka has ACLs, Strimzi's User Operator deletes those that no KafkaUser declares;"
+                            + " 'hereabouts topics plan --strimzi CLUSTER' prints that resource",
+                    0));
+        }
         if (host.endsWith(".servicebus.windows.net")) {
             return Optional.of(new Check(
                     NAME,

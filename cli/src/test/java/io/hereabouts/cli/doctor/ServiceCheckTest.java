@@ -2,7 +2,9 @@ package io.hereabouts.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -26,11 +28,35 @@ class ServiceCheckTest {
     }
 
     @Test
+    void shouldSayThatAPortOfMskNeedsIam() {
+        String broker = "b-1.example.c1.kafka.eu-west-1.amazonaws.com:";
+        TopicCatalogue topics = TopicCatalogue.withPartitions(1);
+
+        assertThat(ServiceCheck.run(KafkaConnection.to(broker + 9098), topics))
+                .get()
+                .asString()
+                .contains("only IAM");
+        assertThat(ServiceCheck.run(KafkaConnection.to(broker + 9092), topics)).isEmpty();
+        assertThat(check(broker + 9098, 1)).isEmpty();
+    }
+
+    @Test
+    void shouldPointToTheKafkaUserOfStrimzi() {
+        assertThat(check("my-cluster-kafka-bootstrap.kafka.svc:9092", 1))
+                .get()
+                .asString()
+                .startsWith("hint")
+                .contains("--strimzi");
+    }
+
+    @Test
     void shouldSayNothingAboutOtherHosts() {
         assertThat(check("kafka-1:9092, kafka-2:9092", 100)).isEmpty();
     }
 
     private static Optional<Check> check(String servers, int partitions) {
-        return ServiceCheck.run(servers, TopicCatalogue.withPartitions(partitions));
+        return ServiceCheck.run(
+                new KafkaConnection(servers, Map.of("sasl.mechanism", "AWS_MSK_IAM")),
+                TopicCatalogue.withPartitions(partitions));
     }
 }

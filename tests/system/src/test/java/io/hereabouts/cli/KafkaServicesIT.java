@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +75,7 @@ class KafkaServicesIT {
                         answer.results().forEach(disk -> disk.setTotalBytes(-1).setUsableBytes(-1)));
 
         assertThat(diskWarnings()).singleElement().asString().contains("does not report their sizes");
+        assertThat(doctor()).containsPattern("hint +disk .*does not report their sizes");
     }
 
     @Test
@@ -80,6 +83,26 @@ class KafkaServicesIT {
         proxy.hide(ApiKeys.DESCRIBE_LOG_DIRS);
 
         assertThat(diskWarnings()).singleElement().asString().contains("does not report their sizes");
+    }
+
+    @Test
+    void shouldFindMissingAclsAndARefusedExpansionBeforeTheyAreNeeded() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(connection, topics)) {
+            admin.create(topics.fixed());
+        }
+        proxy.rewrite(
+                DescribeTransactionsResponseData.class,
+                answer -> answer.transactionStates()
+                        .forEach(state -> state.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code())));
+        proxy.rewrite(
+                IncrementalAlterConfigsResponseData.class,
+                answer -> answer.responses()
+                        .forEach(topic ->
+                                topic.setErrorCode(Errors.INVALID_CONFIG.code()).setErrorMessage("too low")));
+
+        assertThat(doctor())
+                .containsPattern("WARNING +acls .*WRITE on the transactional id " + topics.prefix() + "world;")
+                .containsPattern("hint +expansion .*max.message.bytes=1 .*too low");
     }
 
     @Test
