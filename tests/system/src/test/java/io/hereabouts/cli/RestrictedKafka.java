@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A Kafka 3.9 broker as another team would run it, with ACLs and a {@linkplain RestrictedKafkaMain.Policy topic
@@ -25,6 +26,8 @@ final class RestrictedKafka implements AutoCloseable {
     private static final Path JARS = Path.of("target", "kafka-3");
 
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    private static final Pattern DENIAL = Pattern.compile("is Denied operation = (\\w+) .* on resource = (\\S+)");
 
     private static final String SETTINGS = """
             process.roles=broker,controller
@@ -83,7 +86,9 @@ final class RestrictedKafka implements AutoCloseable {
                 File.pathSeparator, JARS + "/*", location(RestrictedKafkaMain.class), location(ParentProcess.class));
         this.broker = Jvm.of("kafka-3", RestrictedKafkaMain.class)
                 .small(384)
-                .options(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=error"))
+                .options(List.of(
+                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                        "-Dorg.slf4j.simpleLogger.log.kafka.authorizer.logger=info"))
                 .classPath(classPath)
                 .arguments(settings, toolCall)
                 .quiet()
@@ -135,6 +140,15 @@ final class RestrictedKafka implements AutoCloseable {
         if (calls.contains("kafka-configs.sh")) {
             await().untilAsserted(() -> assertThat(broker.output()).contains("the policy forbids a setting"));
         }
+    }
+
+    /** Returns each request that the ACLs have denied so far, such as {@code WRITE Topic:LITERAL:events}. */
+    List<String> denials() {
+        return DENIAL.matcher(broker.output())
+                .results()
+                .map(denial -> denial.group(1) + " " + denial.group(2))
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.hereabouts.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.hereabouts.bridge.Edge;
+import io.hereabouts.cli.launcher.Component;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
@@ -14,20 +16,26 @@ import io.hereabouts.cluster.lease.RemovalPhase;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.EdgeRemoval;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.record.Framing;
+import io.hereabouts.system.OneStationFeed;
 import io.hereabouts.testkit.mqtt.MqttTestClient;
 import io.hereabouts.testkit.process.Command;
+import io.hereabouts.testkit.process.WebhookReceiver;
 import io.hereabouts.tracker.Tracker;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.StringWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +45,14 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -48,7 +64,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the whole system on a {@link RestrictedKafka}. Its Kafka topics and ACLs are exactly those that {@code topics
+ * Runs every feature that uses Kafka on a {@link RestrictedKafka}. Its Kafka topics and ACLs are exactly those that {@code topics
  * plan} prints, so the system may not create topics.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -68,6 +84,8 @@ class RestrictedKafkaIT {
     private RestrictedKafka kafka;
     private Admin team;
     private EmbeddedStack stack;
+    private URI console;
+    private List<String> deniedBeforeThePlan;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
@@ -80,14 +98,19 @@ class RestrictedKafkaIT {
         kafka.runScript(succeed("topics plan --edge one,idle --source in --sink out"));
         kafka.runScript("for topic in in out; do kafka-topics.sh \"$@\" --create --topic $topic --partitions 1; done");
 
+        deniedBeforeThePlan = kafka.denials();
+
         SampleWorld.write(directory);
         succeed("world import " + path("world.geojson") + " --category-property kind --allow-refused");
         Files.writeString(directory.resolve("rules.yaml"), RULES);
-        stack = started.add(EmbeddedStack.launch(
-                settings(kafka.asUser(), "edge.id", "one", "rules.file", path("rules.yaml"), "edge.expiry", "30s"),
-                meters));
+        stack = started.add(
+                EmbeddedStack.launch(settings(kafka.asUser(), "edge.id", "one", "edge.expiry", "30s"), meters));
+        // Timers run only while an edge has published its HTTP address.
+        stack.serve(
+                started.add(OpsEndpoint.open(Settings.opsAddress(stack.wiring().settings()), EmbeddedStack.health())));
         stack.startTracker(meters);
-        stack.startConsole(meters);
+        console = stack.startConsole(meters).url();
+        ask("rules apply " + path("rules.yaml"));
     }
 
     @AfterAll
@@ -123,7 +146,7 @@ class RestrictedKafkaIT {
                 .doesNotContain("not checked");
         assertThat(succeed("doctor -p " + stack.mqttPort()))
                 .containsPattern("ok +topics +21 exist")
-                .doesNotContain("allow Describe on the cluster");
+                .doesNotContain("allow Describe on the cluster", "this Kafka user lacks", "cannot add partitions");
     }
 
     @Test
@@ -152,6 +175,158 @@ class RestrictedKafkaIT {
 
     @Test
     @Order(4)
+    void shouldApplyRulesAndReportAlarmsSilenceAndWebhooks() throws Exception {
+        try (WebhookReceiver receiver = new WebhookReceiver(0);
+                MqttTestClient fridge = MqttTestClient.connected(stack.mqttPort(), "fridge")) {
+            String rules = """
+                    publish: [{topic: 'fridges/{id}', entity: 'fridge/{id}'}]
+                    alarms: {warm: {topic: 'fridges/#', raise: 'payload.celsius > 8'}}
+                    silence: {quiet: {topic: 'fridges/#', after: 1}}
+                    webhooks: {cook: {events: 'warm/#', url: '%s'}}
+                    history: {food: {topic: 'fridges/#'}}
+                    """.formatted(receiver.url("/warm"));
+            ask("rules apply --add " + Files.writeString(directory.resolve("more.yaml"), rules));
+            fridge.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
+
+            fridge.publish("fridges/1", MqttQos.AT_LEAST_ONCE, "{\"celsius\": 9.25}");
+
+            eventually(() -> assertThat(fridge.payloads().toString()).contains("\"raised\"", "\"silent\""));
+            eventually(() ->
+                    assertThat(receiver.posts()).anyMatch(post -> post.body().contains("fridge/1")));
+            eventually(() -> assertThat(ask("state --alarmed")).contains("fridge/1"));
+            eventually(() ->
+                    assertThat(ask("history messages fridge/1 --since 1h")).contains("9.25"));
+            eventually(() -> assertThat(ask("history events --since 1h")).contains("raised"));
+            assertThat(succeed("doctor -p " + stack.mqttPort())).contains("cook");
+
+            ask("state fridge/1 --forget --history");
+
+            eventually(() -> assertThat(ask("state --alarmed")).doesNotContain("fridge/1"));
+            eventually(() -> assertThat(ask("history messages --prefix fridge/ --since 1h"))
+                    .doesNotContain("9.25"));
+        }
+    }
+
+    @Test
+    @Order(5)
+    void shouldReplayAFileAndUndoTheReplay() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("trip.csv"),
+                "time,id,lat,lon\n" + Instant.now().minusSeconds(3600).truncatedTo(ChronoUnit.SECONDS)
+                        + ",bus7,48.125,11.5\n");
+        succeed("replay " + file);
+        eventually(() -> assertThat(ask("history entities --bbox 11,48,12,49 --since 1d"))
+                .contains("bus7"));
+
+        ask("history undo --yes " + ask("history replays").replaceFirst("(?s).*?(trip-\\w+).*", "$1"));
+
+        eventually(() -> assertThat(ask("history entities --bbox 11,48,12,49 --since 1d"))
+                .doesNotContain("bus7"));
+        assertThat(ask("history replays")).doesNotContain("trip-");
+    }
+
+    @Test
+    @Order(6)
+    void shouldPollAndRemoveAFeed() throws Exception {
+        try (OneStationFeed feed = new OneStationFeed();
+                MqttTestClient display = MqttTestClient.connected(stack.mqttPort(), "display")) {
+            display.subscribe("#", MqttQos.AT_LEAST_ONCE);
+            Path headers = Files.writeString(directory.resolve("headers"), "X-Key: " + OneStationFeed.KEY);
+            String source = "source " + feed.url(OneStationFeed.KEY) + " --id bikes";
+
+            try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+                thread.execute(() -> run(kafka.asUser(), source + " --header-file " + headers));
+                try {
+                    eventually(() -> assertThat(display.payloads()).anyMatch(payload -> payload.contains("11")));
+                } finally {
+                    thread.shutdownNow();
+                }
+            }
+            succeed(source + " --remove");
+
+            eventually(() -> assertThat(display.payloads()).contains(""));
+        }
+    }
+
+    @Test
+    @Order(7)
+    void shouldKeepRetainedMessagesSessionsAndWills() throws Exception {
+        try (MqttTestClient sign =
+                        MqttTestClient.create(stack.mqttPort(), "sign").startSession(600);
+                MqttTestClient office = MqttTestClient.create(stack.mqttPort(), "office")) {
+            retain(sign, "notices/kept", "retained");
+            sign.subscribe("notices/#", MqttQos.AT_LEAST_ONCE);
+            eventually(() -> assertThat(sign.payloads()).contains("retained"));
+            assertThat(succeed("explain --details --client sign --topic notices/a"))
+                    .startsWith("Yes");
+            sign.disconnect();
+
+            office.startSessionWithDelayedWill(1, "notices/will", "gone");
+            office.disconnectWithWill();
+            succeed("retained clear notices/kept");
+
+            assertThat(succeed("clients list")).contains("sign");
+            assertThat(sign.resumeSession(600)).isTrue();
+            eventually(() -> assertThat(sign.payloads()).contains("gone", ""));
+            sign.endSession();
+        }
+    }
+
+    @Test
+    @Order(8)
+    void shouldExchangeMessagesWithAFieldEdge() throws Exception {
+        StackSettings settings = settings(
+                Map.of(),
+                "edge.mode",
+                "field",
+                "edge.id",
+                "bus",
+                "field.uplink",
+                "mqtt://127.0.0.1:" + stack.mqttPort());
+        try (Component bus = Component.start(Component.Kind.EDGE, settings, _ -> {});
+                MqttTestClient driver = MqttTestClient.connected(bus.mqttPort().orElseThrow(), "driver");
+                MqttTestClient depot = MqttTestClient.connected(stack.mqttPort(), "depot")) {
+            depot.subscribe("bus/up", MqttQos.AT_LEAST_ONCE);
+            driver.subscribe("bus/down", MqttQos.AT_LEAST_ONCE);
+
+            driver.publish("bus/up", MqttQos.AT_LEAST_ONCE, "up", "entity", "bus/1");
+            retain(depot, "bus/down", "down");
+
+            eventually(() -> assertThat(depot.payloads()).contains("up"));
+            eventually(() -> assertThat(driver.payloads()).contains("down"));
+            assertThat(succeed("edges list")).contains("bus");
+        }
+    }
+
+    @Test
+    @Order(9)
+    void shouldChangeTheWorldModelAndComputeAnAggregate() throws Exception {
+        Path zone =
+                Files.writeString(directory.resolve("zone.csv"), "id,wkt\nz2,\"POLYGON ((20 50,21 50,21 51,20 50))\"");
+        succeed("world import --category zone " + zone);
+        try (MqttTestClient van = MqttTestClient.connected(stack.mqttPort(), "counted")) {
+            van.subscribe("$hereabouts/aggregates/#", MqttQos.AT_LEAST_ONCE);
+
+            van.publish("fleet/2", MqttQos.AT_LEAST_ONCE, "{}", "entity", "van/2", "location", "geo:50.1,20.9");
+
+            eventually(() -> assertThat(van.payloads()).anyMatch(result -> result.contains("\"members\":1")));
+        }
+        succeed("world delete d2");
+        assertThat(succeed("world export")).contains("z2").doesNotContain("d2");
+    }
+
+    /** Finds a missing ACL also if the process only logs the refusal, or tries again forever. */
+    @Test
+    @Order(10)
+    void shouldHaveBeenDeniedOnlyWhatThePlanLeavesOutOnPurpose() {
+        assertThat(kafka.denials())
+                .filteredOn(denial -> !deniedBeforeThePlan.contains(denial))
+                .isNotEmpty()
+                .allMatch(denial -> denial.matches("(CREATE|ALTER_CONFIGS) Topic:.*"));
+    }
+
+    @Test
+    @Order(11)
     void shouldSayWhichKafkaTopicAnUnplannedEdgeLacks() throws Exception {
         Wiring wiring = stack.wiring();
 
@@ -160,7 +335,7 @@ class RestrictedKafkaIT {
     }
 
     @Test
-    @Order(5)
+    @Order(12)
     void shouldKeepTheKafkaTopicOfAnExpiredEdgeBecauseItCouldNotBeCreatedAgain() throws Exception {
         EdgeId idle = EdgeId.of("idle");
         try (EdgesLog log =
@@ -178,10 +353,10 @@ class RestrictedKafkaIT {
     }
 
     @Test
-    @Order(6)
+    @Order(13)
     void shouldExpandPartitionsWithTheTrackersState() throws Exception {
         try (MqttTestClient van = MqttTestClient.connected(stack.mqttPort(), "van")) {
-            van.subscribe("$hereabouts/events/#", MqttQos.AT_LEAST_ONCE);
+            van.subscribe("$hereabouts/events/zones/#", MqttQos.AT_LEAST_ONCE);
             van.publish("fleet/1", MqttQos.AT_LEAST_ONCE, "{}", "entity", "van/1", "location", "geo:52.5,13.5");
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(van.payloads())
@@ -215,7 +390,7 @@ class RestrictedKafkaIT {
     }
 
     @Test
-    @Order(7)
+    @Order(14)
     void shouldCreateNoKafkaTopicIfThePolicyRefusesARequiredSetting() throws Exception {
         CommandResult init = run(kafka.asTeam(), "topics init --set topics.prefix=long. --set topics.retention=8d");
 
@@ -225,7 +400,7 @@ class RestrictedKafkaIT {
     }
 
     @Test
-    @Order(8)
+    @Order(15)
     void shouldLeaveOutRefusedTuningIfItMayCreateTopics() throws Exception {
         CommandResult init = run(kafka.asTeam(), "topics init --set topics.prefix=own. --edge one");
 
@@ -244,7 +419,7 @@ class RestrictedKafkaIT {
     }
 
     @Test
-    @Order(9)
+    @Order(16)
     void shouldCreateTheKafkaTopicOfASinkWithoutTheRetentionThatThePolicyRefuses() throws Exception {
         String sink = "sink --to created --create -t own/created -p " + stack.mqttPort();
         assertThat(run(kafka.asUser(), sink.replace("created", "denied")).err()).containsIgnoringCase("authoriz");
@@ -259,6 +434,57 @@ class RestrictedKafkaIT {
         } finally {
             thread.shutdownNow();
         }
+    }
+
+    @Test
+    @Order(17)
+    void shouldLetDoctorNameTheAclsThatAreMissing() throws Exception {
+        List<AclBinding> denials = List.of(
+                denial(
+                        ResourceType.TOPIC,
+                        stack.wiring().topics().aggregatorChangelog().name(),
+                        AclOperation.WRITE),
+                denial(ResourceType.TOPIC, "hereabouts.deliveries.idle", AclOperation.DELETE),
+                denial(ResourceType.GROUP, stack.wiring().topics().eventRecorderGroup(), AclOperation.DESCRIBE));
+        team.createAcls(denials).all().get();
+        try {
+            eventually(() -> assertThat(
+                            run(kafka.asUser(), "doctor -p " + stack.mqttPort()).out())
+                    .contains(
+                            "this Kafka user lacks DELETE on the topic hereabouts.deliveries.idle, ",
+                            "on the group hereabouts.tracker-history-events, ",
+                            "WRITE on the topic hereabouts.tracker-aggregates-results-changelog;",
+                            "--strimzi"));
+        } finally {
+            team.deleteAcls(denials.stream().map(AclBinding::toFilter).toList())
+                    .all()
+                    .get();
+        }
+    }
+
+    private static AclBinding denial(ResourceType type, String name, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:hereabouts", "*", operation, AclPermissionType.DENY));
+    }
+
+    private static void retain(MqttTestClient client, String topic, String payload) {
+        client.blocking()
+                .publishWith()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .retain(true)
+                .payload(payload.getBytes(UTF_8))
+                .send();
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(TIMEOUT).untilAsserted(assertion);
+    }
+
+    /** Runs a command that asks the console, and returns its standard output. */
+    private String ask(String command) {
+        return succeed(command + " --console " + console);
     }
 
     private Set<String> topicNames() throws Exception {
@@ -276,7 +502,7 @@ class RestrictedKafkaIT {
 
     private StackSettings settings(Map<String, String> connection, String... keysAndValues) throws Exception {
         Map<String, String> settings = new HashMap<>(connection);
-        settings.putAll(Map.of("topics.partitions", "2", "mqtt.port", "0", "console.port", "0"));
+        settings.putAll(Map.of("topics.partitions", "2", "mqtt.port", "0", "http.port", "0", "console.port", "0"));
         settings.put("data", Files.createTempDirectory(directory, "data").toString());
         for (int i = 0; i < keysAndValues.length; i += 2) {
             settings.put(keysAndValues[i], keysAndValues[i + 1]);
