@@ -13,7 +13,7 @@
       "Set security.existingSecret, or accept that with security.allowUnauthenticated=true.") }}
 {{- end }}
 
-{{- /* A rolling update would run a release before 5.0.0 on data that it cannot read. "helm template" finds nothing. */}}
+{{- /* A release before 5.0.0 cannot read the data of this one. "helm template" finds nothing. */}}
 {{- $edges := lookup "apps/v1" "StatefulSet" .Release.Namespace (print (include "hereabouts.fullname" .) "-edge") }}
 {{- $running := dig "metadata" "labels" "app.kubernetes.io/version" "" $edges }}
 {{- if regexMatch `^[1-4]\.` $running }}
