@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
         name = "chaos",
         description = {
             "Injects faults under load, and accounts for every message.",
-            "Starts Kafka, PostGIS, a resolver, two routers and two edges as processes. The test kills,"
-                    + " pauses and disconnects these processes while clients publish."
+            "Starts Kafka, PostGIS, and two each of resolvers, routers, trackers and edges as processes. The test kills,"
+                    + " pauses and disconnects them while clients publish, and measures how long clients wait."
         },
         footer = {"hereabouts perf chaos --minutes 5", "hereabouts perf chaos --soak"})
 public final class ChaosCommand extends Benchmark {
@@ -48,7 +48,9 @@ public final class ChaosCommand extends Benchmark {
             split = ",",
             showDefaultValue = Visibility.NEVER,
             description = {
-                "edge, router, resolver, kafka (each killed), stall (any of them frozen), outage (no Kafka for 330 s),",
+                "edge, router, resolver, tracker, kafka (each killed), addresses (all brokers get new ones),",
+                "stop-edge, stop-router, stop-resolver, stop-tracker (each gets SIGTERM),",
+                "stall (a process is frozen), outage (no Kafka for 330 s),",
                 "ahead, back (steps of the clock, which need libfaketime), truncation (Kafka loses its last records),",
                 "postgis (stopped), cut (clients' connections), move (clients, to the other edge),",
                 "disk (an edge is killed and loses its data), broker (each of three is killed in turn).",

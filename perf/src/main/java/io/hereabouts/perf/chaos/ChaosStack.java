@@ -44,14 +44,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The system under the chaos test: Kafka, optionally PostGIS, a resolver, two routers and two edges. Each runs in its
- * own process, so that it can be killed or paused. The edges admit only the {@link BenchmarkUser}. Closing the stack
- * ends all processes and deletes their data. Not thread-safe.
+ * The system under the chaos test: Kafka, optionally PostGIS, a resolver, two routers and two edges, to which a
+ * run adds other components. Each runs in its own process, so that it can be killed or paused. The edges admit only the
+ * {@link BenchmarkUser}. Closing the stack ends all processes and deletes their data. Not thread-safe.
  */
 final class ChaosStack implements AutoCloseable {
 
     static final int EDGES = 2;
     static final int ROUTERS = 2;
+    static final int RESOLVERS = 2;
+    static final int TRACKERS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChaosStack.class);
     private static final String LOOPBACK = "127.0.0.1";
@@ -155,6 +157,19 @@ final class ChaosStack implements AutoCloseable {
             own.put("security.file", securityFile.toString());
             part(ScheduledFault.Kind.EDGE, e, own);
             addresses.add(new MqttAddress(LOOPBACK, port));
+        }
+    }
+
+    /** Adds the resolvers that can take over from the first one. */
+    void startMoreResolvers() throws MeasurementException, InterruptedException {
+        for (int r = 1; r < RESOLVERS; r++) {
+            part(ScheduledFault.Kind.RESOLVER, r, settings);
+        }
+    }
+
+    void startTrackers() throws MeasurementException, InterruptedException {
+        for (int t = 0; t < TRACKERS; t++) {
+            part(ScheduledFault.Kind.TRACKER, t, settings);
         }
     }
 
@@ -267,7 +282,7 @@ final class ChaosStack implements AutoCloseable {
         }
     }
 
-    /** Restarts a resolver, router or edge whose process has ended, and returns when the new process is ready. */
+    /** Restarts a part of Hereabouts whose process has ended, and returns when the new process is ready. */
     void restart(Part part) throws MeasurementException, InterruptedException {
         processes.put(part, Processes.restart(process(part)));
     }
@@ -310,7 +325,7 @@ final class ChaosStack implements AutoCloseable {
     }
 
     /**
-     * Checks that the resolver, the routers and the edges are ready, and that Kafka's replicas are in sync.
+     * Checks that all processes of Hereabouts are ready, and that Kafka's replicas are in sync.
      *
      * @return a description of the first problem found, or empty if the stack is healthy
      */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,6 +52,8 @@ final class ChaosTest {
 
     private final Progress progress;
     private final ChaosStack stack;
+    private final SeededCity city;
+    private final boolean withTrackers;
     private final RoamingClients roaming;
     private final ChaosLoad load;
     private final Presence presence;
@@ -60,11 +63,16 @@ final class ChaosTest {
     private final List<QosTotals> sums =
             new ArrayList<>(IntStream.range(0, QOS).mapToObj(QosTotals::empty).toList());
     private final Map<Fault, List<Double>> recoveries = new EnumMap<>(Fault.class);
+
+    /** The longest delays of each step, in seconds, by fault and by what has waited. */
+    private final Map<Fault, Map<String, List<Double>>> delays = new EnumMap<>(Fault.class);
+
     private final List<String> violations = new ArrayList<>();
     private Map<DropCounters.Drop, Long> countedBefore = Map.of();
 
     private ChaosTest(
             ChaosStack stack,
+            SeededCity city,
             RoamingClients roaming,
             ChaosLoad load,
             Presence presence,
@@ -72,6 +80,8 @@ final class ChaosTest {
             Result.Builder result,
             Progress progress) {
         this.stack = stack;
+        this.city = city;
+        this.withTrackers = stack.parts().stream().anyMatch(part -> part.kind() == ScheduledFault.Kind.TRACKER);
         this.roaming = roaming;
         this.load = load;
         this.presence = presence;
@@ -108,11 +118,17 @@ final class ChaosTest {
             if (layout.brokers() > 1) {
                 checkDurability(stack.wiring(), result);
             }
+            progress.line("starting the other processes");
+            stack.startMoreResolvers();
+            if (schedule.stream().anyMatch(step -> step.part().kind() == ScheduledFault.Kind.TRACKER)) {
+                stack.wiring().applyRules(FleetCheck.devices(city) + DelayProbe.RULES);
+                stack.startTrackers();
+            }
             OfflineDevices.leave(stack.addresses());
             presence.start();
             presence.addAll(crowd.start(devices, rate));
             fleet.start(city, roaming, FIXES_PER_SECOND);
-            new ChaosTest(stack, roaming, load, presence, rate, result, progress).run(schedule, fleet, crowd);
+            new ChaosTest(stack, city, roaming, load, presence, rate, result, progress).run(schedule, fleet, crowd);
         }
     }
 
@@ -155,11 +171,16 @@ final class ChaosTest {
     private void run(ScheduledFault step, long begin) throws MeasurementException, InterruptedException {
         FaultWindow window = load.nextWindow();
         double recovery;
-        try (PublishLoop publishing = load.startPublishing(rate)) {
+        try (PublishLoop publishing = load.startPublishing(rate);
+                DelayProbe probe = new DelayProbe(step.number(), city, withTrackers)) {
+            boolean hitsEdge = step.part().kind() == ScheduledFault.Kind.EDGE;
+            probe.start(stack.addresses(), hitsEdge ? step.part().index() : 0);
             long due = begin + TimeUnit.SECONDS.toNanos(step.at());
             TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
             await("timely deliveries before the fault", () -> publishing.isSteadySince(window.begin()));
+            var _ = awaitAnswers(probe);
             recovery = injectAndRecover(step, window, publishing);
+            recordDelays(step.fault(), awaitAnswers(probe));
             publishing.finish(0, TIMEOUT);
         } catch (MeasurementException e) {
             showMissing(window);
@@ -172,6 +193,22 @@ final class ChaosTest {
             throw timedOut("all QoS 1 and 2 messages to be acknowledged and delivered");
         }
         violated(step, presence.verify(PRESENCE_TIMEOUT));
+    }
+
+    /** Waits for the answers to the probe's requests so far, and returns the longest delays since the last call. */
+    private static Map<String, Double> awaitAnswers(DelayProbe probe)
+            throws MeasurementException, InterruptedException {
+        long now = System.nanoTime();
+        await("the deliveries, SUBACKs and events of the probe", () -> probe.isAnsweredUpTo(now));
+        return probe.takeLongest();
+    }
+
+    private void recordDelays(Fault fault, Map<String, Double> longest) {
+        Map<String, List<Double>> ofFault = delays.computeIfAbsent(fault, f -> new LinkedHashMap<>());
+        longest.forEach((of, seconds) -> {
+            ofFault.computeIfAbsent(of, o -> new ArrayList<>()).add(seconds);
+            progress.line(String.format(Locale.ROOT, "    %s waited up to %.1f s", of, seconds));
+        });
     }
 
     /**
@@ -220,7 +257,7 @@ final class ChaosTest {
         countedBefore = counted;
         List<QosTotals> perQos = window.close(inWindow, window.missingQos0(roaming::wasInFlight));
         recoveries.computeIfAbsent(step.fault(), f -> new ArrayList<>()).add(recovery);
-        progress.line(String.format(Locale.ROOT, "    recovered after %.1f s", recovery));
+        progress.line(String.format(Locale.ROOT, "    all processes ready and timely after %.1f s", recovery));
         List<String> lines = new ArrayList<>(window.violations());
         for (QosTotals totals : perQos) {
             double perSecond = (totals.expected() + totals.inDoubt()) / seconds;
@@ -252,7 +289,10 @@ final class ChaosTest {
         violations.stream().limit(2L * LINES_SHOWN).forEach(line -> result.note("VIOLATION: " + line));
         result.figure(Measurement.single("run", "s", seconds))
                 .figure(Measurement.single("publications", "", load.published()));
-        recoveries.forEach((fault, times) -> result.figure(new Measurement(fault + ", recovery time", "s", times)));
+        delays.forEach((fault, ofFault) -> ofFault.forEach(
+                (of, times) -> result.figure(new Measurement(fault + ", longest delay of " + of, "s", times))));
+        recoveries.forEach(
+                (fault, times) -> result.figure(new Measurement(fault + ", until all are ready again", "s", times)));
         for (QosTotals totals : sums) {
             String name = "QoS " + totals.qos();
             totals.dropped().forEach((reason, count) -> result.figure(copies(name + ", dropped: " + reason, count)));

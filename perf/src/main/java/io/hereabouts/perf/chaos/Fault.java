@@ -12,11 +12,23 @@ enum Fault {
     EDGE(0, 5, 20),
     /** A router is killed with SIGKILL, and restarted up to 8 s later. */
     ROUTER(0, 8, 20),
-    /** The resolver is killed with SIGKILL, and restarted up to 5 s later. */
+    /** A resolver is killed with SIGKILL, and restarted up to 5 s later. */
     RESOLVER(0, 5, 15),
+    /** A tracker is killed with SIGKILL, and restarted up to 5 s later. */
+    TRACKER(0, 5, 20),
+    /** An edge is stopped with SIGTERM, and restarted up to 5 s later. */
+    STOP_EDGE(0, 5, 20),
+    /** A router is stopped with SIGTERM, and restarted up to 5 s later. */
+    STOP_ROUTER(0, 5, 15),
+    /** A resolver is stopped with SIGTERM, and restarted up to 5 s later. */
+    STOP_RESOLVER(0, 5, 15),
+    /** A tracker is stopped with SIGTERM, and restarted up to 5 s later. */
+    STOP_TRACKER(0, 5, 15),
     /** All Kafka brokers are killed with SIGKILL, and restarted up to 5 s later. */
     KAFKA(0, 5, 25),
-    /** An edge, a router, the resolver or a Kafka broker is paused with SIGSTOP for 8 to 15 s. */
+    /** All Kafka brokers are killed with SIGKILL, and restarted up to 5 s later at new addresses. */
+    ADDRESSES(0, 5, 30),
+    /** An edge, a router, a resolver or a Kafka broker is paused with SIGSTOP for 8 to 15 s. */
     STALL(8, 15, 25),
     /**
      * All Kafka brokers are shut down for 330 s. That outlasts every timeout of Kafka's clients, of which
@@ -67,7 +79,11 @@ enum Fault {
     }
 
     boolean killsEdge() {
-        return this == EDGE || this == DISK;
+        return this == EDGE || this == DISK || this == STOP_EDGE;
+    }
+
+    boolean sendsSigterm() {
+        return this == STOP_EDGE || this == STOP_ROUTER || this == STOP_RESOLVER || this == STOP_TRACKER;
     }
 
     /**
@@ -75,11 +91,17 @@ enum Fault {
      * process is killed, or a batch expires, after a write has succeeded but before it was acknowledged.
      */
     boolean mayOvercountDrops() {
-        return killsEdge() || this == ROUTER || this == KAFKA || this == BROKER || this == TRUNCATION || stepsClock();
+        return killsEdge()
+                || this == ROUTER
+                || this == KAFKA
+                || this == ADDRESSES
+                || this == BROKER
+                || this == TRUNCATION
+                || stepsClock();
     }
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -41,9 +41,9 @@ final class FaultInjector {
         presence.beforeFault();
         switch (step.fault()) {
             case MOVE -> {}
-            case EDGE, DISK -> killEdge(step);
-            case ROUTER, RESOLVER -> {
-                process.kill();
+            case EDGE, STOP_EDGE, DISK -> killEdge(step);
+            case ROUTER, RESOLVER, TRACKER, STOP_ROUTER, STOP_RESOLVER, STOP_TRACKER -> {
+                end(step);
                 TimeUnit.SECONDS.sleep(step.seconds());
                 stack.restart(step.part());
             }
@@ -60,6 +60,11 @@ final class FaultInjector {
                 TimeUnit.SECONDS.sleep(step.seconds());
                 stack.kafka().startAll();
             }
+            case ADDRESSES -> {
+                stack.kafka().brokers().forEach(ChildProcess::kill);
+                TimeUnit.SECONDS.sleep(step.seconds());
+                stack.kafka().startAllAtNewAddresses();
+            }
             case AHEAD -> stepAhead(process, step.seconds());
             case BACK -> stepBack();
             case TRUNCATION -> truncate(step.seconds(), window);
@@ -74,6 +79,14 @@ final class FaultInjector {
                 }
             }
             case CUT -> roaming.cut(roaming.clientsOf(step.part().index()), step.seconds());
+        }
+    }
+
+    private void end(ScheduledFault step) throws InterruptedException {
+        if (step.fault().sendsSigterm()) {
+            stack.process(step.part()).terminate(ChaosTest.TIMEOUT);
+        } else {
+            stack.process(step.part()).kill();
         }
     }
 
@@ -132,7 +145,7 @@ final class FaultInjector {
         List<String> clients = roaming.clientsOf(step.part().index());
         counters.scrape(stack.edges());
         long killed = System.nanoTime();
-        stack.process(step.part()).kill();
+        end(step);
         if (step.fault() == Fault.DISK) {
             stack.deleteData(step.part());
         }

@@ -78,11 +78,12 @@ final class FaultSchedule {
 
     private static Part part(Fault fault, int turn, int edges, int routers, Random random) {
         return switch (fault) {
-            case EDGE, MOVE -> new Part(Kind.EDGE, turn % edges);
+            case EDGE, STOP_EDGE, MOVE -> new Part(Kind.EDGE, turn % edges);
             case CUT, DISK -> new Part(Kind.EDGE, (turn + 1) % edges);
-            case ROUTER -> new Part(Kind.ROUTER, turn % routers);
-            case RESOLVER, POSTGIS -> new Part(Kind.RESOLVER, 0);
-            case KAFKA, OUTAGE, TRUNCATION, BROKER, AHEAD, BACK -> new Part(Kind.KAFKA, 0);
+            case ROUTER, STOP_ROUTER -> new Part(Kind.ROUTER, turn % routers);
+            case RESOLVER, STOP_RESOLVER, POSTGIS -> new Part(Kind.RESOLVER, turn % ChaosStack.RESOLVERS);
+            case TRACKER, STOP_TRACKER -> new Part(Kind.TRACKER, turn % ChaosStack.TRACKERS);
+            case KAFKA, ADDRESSES, OUTAGE, TRUNCATION, BROKER, AHEAD, BACK -> new Part(Kind.KAFKA, 0);
             case STALL -> any(edges, routers, random);
         };
     }

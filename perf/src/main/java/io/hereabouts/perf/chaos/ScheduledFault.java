@@ -7,7 +7,7 @@ package io.hereabouts.perf.chaos;
  * @param at the planned start, in seconds after the first publication; the step starts later if an earlier step
  *     overruns
  * @param part the affected process. For {@link Fault#CUT} it is the edge whose clients are cut off, and for
- *     {@link Fault#POSTGIS} the resolver. For {@link Fault#BROKER}, {@link KafkaCluster#killNext} chooses the broker.
+ *     {@link Fault#POSTGIS} a resolver. For {@link Fault#BROKER}, {@link KafkaCluster#killNext} chooses the broker.
  * @param seconds the duration of the fault
  * @param moves the even number of random clients that move to the other edge directly before the fault. If it is not 0,
  *     the clients of a killed edge also move to the other edge, and back after the restart.
@@ -18,7 +18,10 @@ record ScheduledFault(int number, int at, Fault fault, Part part, int seconds, i
     record Part(Kind kind, int index) {
         @Override
         public String toString() {
-            return kind == Kind.EDGE || kind == Kind.ROUTER ? kind + "-" + index : kind.toString();
+            return switch (kind) {
+                case EDGE, ROUTER, RESOLVER, TRACKER -> kind + "-" + index;
+                case KAFKA, CONSOLE, SOURCE -> kind.toString();
+            };
         }
     }
 
@@ -41,7 +44,9 @@ record ScheduledFault(int number, int at, Fault fault, Part part, int seconds, i
     String description() {
         String after = " after " + seconds + " s";
         String what = switch (fault) {
-            case EDGE, ROUTER, RESOLVER, KAFKA -> "SIGKILL " + part + ", started again" + after;
+            case EDGE, ROUTER, RESOLVER, TRACKER, KAFKA -> "SIGKILL " + part + ", started again" + after;
+            case STOP_EDGE, STOP_ROUTER, STOP_RESOLVER, STOP_TRACKER -> "SIGTERM " + part + ", started again" + after;
+            case ADDRESSES -> "SIGKILL " + part + ", started again at new addresses" + after;
             case DISK -> "SIGKILL " + part + ", started again without its data" + after;
             case STALL -> "SIGSTOP " + part + ", SIGCONT" + after;
             case OUTAGE -> part + " stopped, started again" + after;

@@ -3,8 +3,10 @@ package io.hereabouts.perf.harness;
 import io.hereabouts.testkit.kafka.KafkaSecurity;
 import io.hereabouts.testkit.kafka.LogFiles;
 import io.hereabouts.testkit.process.ChildProcess;
+import io.hereabouts.testkit.process.FaultProxy;
 import io.hereabouts.testkit.process.Ports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * controller, and the node ids start at 0.
  *
  * <p>With several nodes, every partition is replicated to all of them, and {@code min.insync.replicas} is 2. Kafka's
- * timeouts keep their defaults. Not thread-safe.
+ * timeouts are those of the Compose files. The bootstrap addresses are proxies, which stay when the brokers move, as
+ * the DNS name of a managed service does. Not thread-safe.
  */
 public final class KafkaCluster implements AutoCloseable {
 
@@ -39,6 +42,10 @@ public final class KafkaCluster implements AutoCloseable {
 
     private final List<ChildProcess> brokers = new ArrayList<>();
     private final Map<String, String> stackSettings = new HashMap<>();
+    private final List<FaultProxy> bootstraps = new ArrayList<>();
+    private final List<String> controllers;
+    private final Map<String, String> settings;
+    private final Map<String, String> environment;
     private final Path directory;
     private final Admin admin;
     private final List<Kill> kills = new ArrayList<>();
@@ -63,16 +70,21 @@ public final class KafkaCluster implements AutoCloseable {
             int size,
             Map<String, String> more,
             Map<String, String> environment,
-            @Nullable KafkaSecurity security) {
+            @Nullable KafkaSecurity security)
+            throws IOException {
         // Each node has a port for the listeners BROKER and CONTROLLER.
         List<Integer> ports = IntStream.generate(Ports::free)
                 .distinct()
                 .limit(2L * size)
                 .boxed()
                 .toList();
-        List<String> addresses =
-                ports.stream().map(port -> LOOPBACK + ":" + port).toList();
-        String servers = String.join(",", addresses.subList(0, size));
+        this.controllers =
+                ports.stream().skip(size).map(port -> LOOPBACK + ":" + port).toList();
+        for (int id = 0; id < size; id++) {
+            bootstraps.add(FaultProxy.to(LOOPBACK, ports.get(id)));
+        }
+        String servers =
+                bootstraps.stream().map(proxy -> LOOPBACK + ":" + proxy.port()).collect(Collectors.joining(","));
         stackSettings.put("kafka.bootstrap-servers", servers);
         stackSettings.put("topics.replication", String.valueOf(size));
         Map<String, Object> client = new HashMap<>(Map.of(
@@ -80,12 +92,13 @@ public final class KafkaCluster implements AutoCloseable {
                 servers,
                 AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
                 5_000));
-        Map<String, String> settings = new HashMap<>(more);
+        this.settings = new HashMap<>(more);
+        settings.putIfAbsent("group.min.session.timeout.ms", "3000");
         settings.put("cluster.id", Uuid.randomUuid().toString());
         settings.put(
                 "controller.quorum.voters",
                 IntStream.range(0, size)
-                        .mapToObj(id -> id + "@" + addresses.get(size + id))
+                        .mapToObj(id -> id + "@" + controllers.get(id))
                         .collect(Collectors.joining(",")));
         if (security != null) {
             stackSettings.put("kafka.settings-file", security.clientFile().toString());
@@ -99,12 +112,18 @@ public final class KafkaCluster implements AutoCloseable {
             settings.put("offsets.topic.replication.factor", String.valueOf(size));
         }
         this.directory = directory;
+        this.environment = environment;
         this.admin = Admin.create(client);
         for (int id = 0; id < size; id++) {
-            settings.put("node.id", String.valueOf(id));
-            settings.put("listeners", "BROKER://" + addresses.get(id) + ",CONTROLLER://" + addresses.get(size + id));
-            brokers.add(Processes.startKafka(directory.resolve(name(id)), ports.get(id), settings, environment));
+            brokers.add(startBroker(id, ports.get(id)));
         }
+    }
+
+    private ChildProcess startBroker(int id, int port) {
+        Map<String, String> own = new HashMap<>(settings);
+        own.put("node.id", String.valueOf(id));
+        own.put("listeners", "BROKER://" + LOOPBACK + ":" + port + ",CONTROLLER://" + controllers.get(id));
+        return Processes.startKafka(directory.resolve(name(id)), port, own, environment);
     }
 
     public static String name(int id) {
@@ -142,6 +161,16 @@ public final class KafkaCluster implements AutoCloseable {
             Processes.awaitReady(broker);
         }
         oneIsDown = false;
+    }
+
+    /** Starts all brokers, whose processes must have ended, on other ports, and waits until they are ready. */
+    public void startAllAtNewAddresses() throws MeasurementException, InterruptedException {
+        for (int id = 0; id < brokers.size(); id++) {
+            int port = Ports.free();
+            brokers.set(id, startBroker(id, port));
+            bootstraps.get(id).redirect(port, /* leaveHalfOpen= */ false);
+        }
+        startAll();
     }
 
     /** A record of which broker {@link #killNext} has killed. */
@@ -218,5 +247,12 @@ public final class KafkaCluster implements AutoCloseable {
     public void close() {
         admin.close(Duration.ZERO);
         brokers.forEach(ChildProcess::kill);
+        try {
+            for (FaultProxy bootstrap : bootstraps) {
+                bootstrap.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

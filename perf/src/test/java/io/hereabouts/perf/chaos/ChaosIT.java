@@ -47,7 +47,9 @@ class ChaosIT {
         Result result = run(schedule);
 
         assertNothingLost(result);
-        assertThat(figures(result, ".*recovery time")).as("each fault happened").hasSize(8);
+        assertThat(figures(result, ".*longest delay of deliveries"))
+                .as("each fault happened")
+                .hasSize(8);
         assertThat(result.invariants()).contains(new Invariant("moves with Session Present 1", MOVES, MOVES));
         assertThat(figures(result, "move from a killed edge.*"))
                 .singleElement()
@@ -57,6 +59,25 @@ class ChaosIT {
                 .filteredOn(invariant -> invariant.of().matches("crowd: .*(delivered|Session Present 1)"))
                 .hasSize(3)
                 .allSatisfy(invariant -> assertThat(invariant.expected()).isGreaterThan(DEVICES / 5));
+    }
+
+    @Test
+    void shouldMeasureWhatClientsWaitForWhenProcessesStopAndBrokersMove() throws Exception {
+        List<ScheduledFault> schedule = new ArrayList<>();
+        append(schedule, Fault.TRACKER, new Part(Kind.TRACKER, 0), 0);
+        append(schedule, Fault.STOP_EDGE, new Part(Kind.EDGE, 0), 0);
+        append(schedule, Fault.STOP_ROUTER, new Part(Kind.ROUTER, 0), 0);
+        append(schedule, Fault.STOP_RESOLVER, new Part(Kind.RESOLVER, 0), 0);
+        append(schedule, Fault.STOP_TRACKER, new Part(Kind.TRACKER, 1), 0);
+        append(schedule, Fault.ADDRESSES, new Part(Kind.KAFKA, 0), 0);
+
+        Result result = run(schedule);
+
+        assertNothingLost(result);
+        assertThat(figures(result, ".*longest delay of (deliveries|SUBACKs|events)"))
+                .hasSize(3 * schedule.size())
+                .allSatisfy(
+                        figure -> assertThat(figure.median()).as(figure.of()).isPositive());
     }
 
     @Test
