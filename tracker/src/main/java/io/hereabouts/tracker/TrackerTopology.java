@@ -1,5 +1,6 @@
 package io.hereabouts.tracker;
 
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.aggregate.ContributionKeys;
@@ -104,10 +105,8 @@ final class TrackerTopology {
         // With this policy, the consumer continues at the divergent offset after a log truncation. With a policy on the
         // source node, Kafka Streams would instead process the whole partition again.
         s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
-        s.put(
-                StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG),
-                config.kafka().sessionTimeoutMillis());
-        s.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG), 1_000);
+        SessionTimeout.consumerSettings(SessionTimeout.of(config.kafka()))
+                .forEach((key, value) -> s.put(StreamsConfig.mainConsumerPrefix(key), value));
         // Before a task is restored, the consumer requests the changelog's offsets, and these requests wait behind a
         // fetch.
         s.put(StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 100);

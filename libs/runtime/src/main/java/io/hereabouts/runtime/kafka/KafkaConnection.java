@@ -146,11 +146,6 @@ public record KafkaConnection(String bootstrapServers, Map<String, String> setti
         return c;
     }
 
-    /** Returns the {@link SessionTimeout} as the value of {@code session.timeout.ms}. */
-    public String sessionTimeoutMillis() {
-        return String.valueOf(SessionTimeout.of(this).toMillis());
-    }
-
     private Map<String, Object> only(String prefix) {
         Map<String, Object> only = new HashMap<>();
         settings.forEach((key, value) -> {
