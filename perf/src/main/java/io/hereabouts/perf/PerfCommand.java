@@ -5,6 +5,7 @@ import io.hereabouts.perf.chaos.ChaosCommand;
 import io.hereabouts.perf.e2e.E2eCommand;
 import io.hereabouts.perf.geofences.GeofenceIndexBenchmark;
 import io.hereabouts.perf.history.HistoryBenchmark;
+import io.hereabouts.perf.importing.EditBenchmark;
 import io.hereabouts.perf.importing.ImportBenchmark;
 import io.hereabouts.perf.papers.PapersCommand;
 import io.hereabouts.perf.route.RouteCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             RouteCommand.class,
             GeofenceIndexBenchmark.class,
             ImportBenchmark.class,
+            EditBenchmark.class,
             HistoryBenchmark.class,
             PapersCommand.class,
             ChaosCommand.class

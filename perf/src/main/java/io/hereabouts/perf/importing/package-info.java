@@ -1,4 +1,4 @@
-/** The benchmark of {@code world import}, which compares it with GDAL's {@code ogr2ogr}. */
+/** The benchmarks of changes to the world model: {@code world import} against {@code ogr2ogr}, and single edits. */
 @NullMarked
 package io.hereabouts.perf.importing;
 
