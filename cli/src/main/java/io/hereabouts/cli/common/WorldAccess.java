@@ -13,12 +13,16 @@ import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.SchemaIds;
 import io.hereabouts.schemas.record.SchemaSource;
+import io.hereabouts.world.ChangeSet;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.EntitiesTopic;
 import io.hereabouts.world.writing.WorldTarget;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -78,25 +82,70 @@ public final class WorldAccess {
     public static WorldSource world(StackSettings settings, Wiring wiring)
             throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException {
         if (settings.world().kind() == StackSettings.Kind.MEMORY) {
-            kafka(settings);
-            WorldIdentity.MEMORY.check(wiring);
+            var _ = entitiesTopic(settings, wiring);
         }
-        Set<Integer> unknown = ConcurrentHashMap.newKeySet();
-        SchemaSource noteUnknown = unknown::add;
-        SchemaIds.addSource(noteUnknown);
-        WorldSource world;
-        try {
-            world = WorldSource.open(settings, wiring, READ_TIMEOUT);
-        } finally {
-            SchemaIds.removeSource(noteUnknown);
+        try (UnknownSchemas unknown = new UnknownSchemas()) {
+            WorldSource world = WorldSource.open(settings, wiring, READ_TIMEOUT);
+            try {
+                unknown.requireNone();
+            } catch (FailedException e) {
+                world.close();
+                throw e;
+            }
+            return world;
         }
-        if (!unknown.isEmpty()) {
-            world.close();
-            throw new FailedException(
-                    "the world model has entities that another release has written with the schema ids " + unknown
-                            + "; see 'Unknown schemas' in the guide to upgrading");
+    }
+
+    /** Checks that Kafka answers and that the system keeps its world model in memory, and returns its Kafka topic. */
+    public static EntitiesTopic entitiesTopic(StackSettings settings, Wiring wiring)
+            throws FailedException, InvalidSettingsException {
+        kafka(settings);
+        WorldIdentity.MEMORY.check(wiring);
+        return new EntitiesTopic(wiring.kafka(), wiring.topics());
+    }
+
+    /**
+     * Reads one version of the world model without keeping it in memory, as change sets that the caller must apply in
+     * order to an empty world model.
+     */
+    public static void replay(StackSettings settings, Wiring wiring, Consumer<ChangeSet> each)
+            throws FailedException, InvalidSettingsException, WorldUnavailableException, InterruptedException {
+        if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
+            try (WorldSource source = world(settings, wiring)) {
+                source.world().scan(entity -> each.accept(ChangeSet.upsert(List.of(entity))));
+            }
+            return;
         }
-        return world;
+        EntitiesTopic topic = entitiesTopic(settings, wiring);
+        try (UnknownSchemas unknown = new UnknownSchemas()) {
+            topic.replay(each);
+            unknown.requireNone();
+        } catch (KafkaException e) {
+            throw new WorldUnavailableException("cannot read the world model from Kafka: " + e.getMessage(), e);
+        }
+    }
+
+    /** Notes the schema ids that this release cannot read, until it is closed. A reader skips their records. */
+    private static final class UnknownSchemas implements AutoCloseable {
+        private final Set<Integer> ids = ConcurrentHashMap.newKeySet();
+        private final SchemaSource source = ids::add;
+
+        UnknownSchemas() {
+            SchemaIds.addSource(source);
+        }
+
+        void requireNone() throws FailedException {
+            if (!ids.isEmpty()) {
+                throw new FailedException(
+                        "the world model has entities that another release has written with the schema ids " + ids
+                                + "; see 'Unknown schemas' in the guide to upgrading");
+            }
+        }
+
+        @Override
+        public void close() {
+            SchemaIds.removeSource(source);
+        }
     }
 
     /**

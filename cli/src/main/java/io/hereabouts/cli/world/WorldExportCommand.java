@@ -5,12 +5,11 @@ import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
 import io.hereabouts.cli.launcher.Wiring;
-import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.Category;
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.exporting.GeoJsonExport;
+import io.hereabouts.world.exporting.SortedFeatures;
 import java.io.BufferedWriter;
 import java.io.FilterWriter;
 import java.io.IOException;
@@ -20,8 +19,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -72,25 +69,29 @@ final class WorldExportCommand implements Callable<Integer> {
         GeoJsonExport.Form form = form();
         Category only = category();
         StackSettings settings = options.load();
-        SortedMap<EntityId, PhysicalEntity> entities = new TreeMap<>();
-        try (WorldSource world = WorldAccess.world(settings, Wiring.of(settings))) {
-            world.world().scan(entity -> {
-                if (only == null || entity.isA(only)) {
-                    entities.put(entity.id(), entity);
+        long count;
+        try (SortedFeatures features = new SortedFeatures()) {
+            WorldAccess.replay(settings, Wiring.of(settings), changes -> {
+                changes.deletes().forEach(features::remove);
+                for (PhysicalEntity entity : changes.upserts().values()) {
+                    if (only == null || entity.isA(only)) {
+                        features.put(entity);
+                    } else {
+                        // An earlier version of the entity may have had the category.
+                        features.remove(entity.id());
+                    }
                 }
             });
-        }
-        try (GeoJsonExport export = new GeoJsonExport(writer(), form)) {
-            for (PhysicalEntity entity : entities.values()) {
-                export.write(entity);
+            try (GeoJsonExport export = new GeoJsonExport(writer(), form)) {
+                count = features.writeTo(export);
+            } catch (IOException e) {
+                throw new InputException("--output " + output + ": cannot be written: " + e.getMessage());
             }
-        } catch (IOException e) {
-            throw new InputException("--output " + output + ": cannot be written: " + e.getMessage());
         }
         if (spec.commandLine().getOut().checkError()) {
             throw new FailedException("standard output cannot be written");
         }
-        spec.commandLine().getErr().println(entities.size() + " entities exported");
+        spec.commandLine().getErr().println(count + " entities exported");
         return 0;
     }
 

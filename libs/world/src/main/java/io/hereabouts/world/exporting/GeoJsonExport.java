@@ -41,12 +41,17 @@ public final class GeoJsonExport implements Closeable {
 
     /** Appends the entity as a Feature. An entity without a geometry is written with the geometry {@code null}. */
     public void write(PhysicalEntity entity) throws IOException {
+        writeFeature(feature(entity));
+    }
+
+    /** Appends a result of {@link #feature}. */
+    void writeFeature(String feature) throws IOException {
         if (form == Form.SEQUENCE) {
-            out.write(RECORD_SEPARATOR + feature(entity) + "\n");
+            out.write(RECORD_SEPARATOR + feature + "\n");
             return;
         }
         begin();
-        out.write((begun ? ",\n" : "\n") + feature(entity));
+        out.write((begun ? ",\n" : "\n") + feature);
         begun = true;
     }
 
@@ -56,7 +61,7 @@ public final class GeoJsonExport implements Closeable {
         }
     }
 
-    private static String feature(PhysicalEntity entity) throws IOException {
+    static String feature(PhysicalEntity entity) throws IOException {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JsonMappers.PLAIN.createGenerator(text)) {
             json.writeStartObject();

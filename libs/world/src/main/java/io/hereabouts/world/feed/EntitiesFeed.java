@@ -1,21 +1,17 @@
 package io.hereabouts.world.feed;
 
-import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicFollower;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.runtime.ops.HealthCheck;
 import io.hereabouts.schemas.avro.Entity;
-import io.hereabouts.schemas.kafka.ChangeSetHeader;
-import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.PropertiesHeader;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.EntityRecords;
 import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.hereabouts.world.ChangeSet;
-import io.hereabouts.world.feed.ChangeSetAssembler.Numbered;
 import io.hereabouts.world.memory.InMemoryWorld;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,16 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread that keeps an in-memory world model in sync with the Kafka topic {@code entities}. At the start, it applies
@@ -47,20 +39,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class EntitiesFeed implements AutoCloseable, HealthCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EntitiesFeed.class);
-
-    /** The interval at which an incomplete change set is checked again while no record arrives. */
-    private static final Duration BARRIER_POLL = Duration.ofMillis(200);
-
     private final InMemoryWorld world;
-    private final Counter undecodable;
     private final List<TopicPartition> partitions;
     private final TopicReader reader;
     private final TopicFollower follower;
-
-    // These two readers only fetch end offsets. On the polling consumer, that request would wait behind a long poll.
-    private final TopicReader committed;
-    private final TopicReader written;
+    private final ChangeSetReader changeSets;
 
     private final CountDownLatch loadedOrStopped = new CountDownLatch(1);
     private volatile boolean stopped;
@@ -70,14 +53,10 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
      */
     private long applied;
 
-    private long skipped;
-    private ChangeSetAssembler assembler = new ChangeSetAssembler();
-    private @Nullable Barrier barrier;
-
     private EntitiesFeed(KafkaConnection kafka, TopicCatalogue topics, InMemoryWorld world, MeterRegistry meters) {
         this.world = world;
 
-        this.undecodable = meters.counter("hereabouts.resolver.dropped", "reason", "undecodable_entity");
+        Counter undecodable = meters.counter("hereabouts.resolver.dropped", "reason", "undecodable_entity");
         Map<String, Object> settings = TopicReader.longPolling(kafka.committedConsumer("hereabouts-entities"));
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 20_000);
         this.reader = TopicReader.openUnfiltered(settings);
@@ -89,10 +68,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
             throw e;
         }
         reader.assign(partitions);
-        this.committed = TopicReader.open(kafka.committedConsumer("hereabouts-entities-committed"))
-                .assign(partitions);
-        this.written =
-                TopicReader.open(kafka.consumer("hereabouts-entities-written")).assign(partitions);
+        this.changeSets = new ChangeSetReader(kafka, reader, partitions, undecodable::increment);
         this.follower = new TopicFollower(reader, new FeedTask());
     }
 
@@ -140,7 +116,7 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
      * @throws KafkaException if Kafka does not answer
      */
     public long committedEnd() {
-        return stopped ? 0 : version(committedEnds());
+        return stopped ? 0 : version(changeSets.committedEnds());
     }
 
     /**
@@ -161,21 +137,15 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         return world.version();
     }
 
-    private Map<TopicPartition, Long> committedEnds() {
-        synchronized (committed) {
-            return committed.endOffsets();
-        }
-    }
-
     /**
      * Advances the position for which {@link #awaitApplied} waits. While change sets are buffered, the consumer is
      * ahead of the world model, so the world version is used instead of the consumer's offsets. That is safe because a
      * version is higher than the offsets of all earlier change sets.
      */
     private void reportProgress() {
-        long offsets = assembler.last() == 0
-                ? partitions.stream().mapToLong(reader.consumer()::position).sum()
-                : world.version();
+        long offsets = changeSets.isBuffering()
+                ? world.version()
+                : partitions.stream().mapToLong(reader.consumer()::position).sum();
         synchronized (this) {
             applied = Math.max(applied, offsets);
             notifyAll();
@@ -197,9 +167,12 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         @Override
         public void poll() {
             if (loadedOrStopped.getCount() > 0) {
-                load();
+                ChangeSet.Builder all = ChangeSet.builderForEmptyWorld();
+                long version = changeSets.load(change -> change.accept(all));
+                world.apply(all.build(), version);
+                loadedOrStopped.countDown();
             } else {
-                follow();
+                changeSets.follow(next -> world.apply(next.changes(), next.version()));
             }
             reportProgress();
         }
@@ -208,122 +181,8 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
         public void onStop(@Nullable Throwable cause) {
             stopped = true;
             loadedOrStopped.countDown();
-            synchronized (committed) {
-                committed.close();
-            }
-            written.close();
+            changeSets.close();
         }
-    }
-
-    private void load() {
-        assembler = new ChangeSetAssembler();
-        barrier = null;
-        reader.seekToBeginning(partitions);
-        // These records are not buffered by change set, because that would keep each version of an entity that Kafka
-        // has not compacted yet. The records of one entity are in order, because they share a partition.
-        ChangeSet.Builder all = ChangeSet.builderForEmptyWorld();
-        reader.readToEnd(record -> read(record, (header, change) -> {
-            change.accept(all);
-            assembler.count(header);
-        }));
-        long version = 0;
-        while (true) {
-            for (Numbered next = next(); next != null; next = next()) {
-                next.changes().upserts().values().forEach(all::upsert);
-                next.changes().deletes().forEach(all::delete);
-                version = next.version();
-            }
-            if (assembler.last() == 0) {
-                world.apply(all.build(), version);
-                loadedOrStopped.countDown();
-                return;
-            }
-            reader.poll(BARRIER_POLL).forEach(this::read);
-        }
-    }
-
-    private void follow() {
-        (assembler.last() == 0 ? reader.poll() : reader.poll(BARRIER_POLL)).forEach(this::read);
-        for (Numbered next = next(); next != null; next = next()) {
-            world.apply(next.changes(), next.version());
-        }
-    }
-
-    /** Returns the next change set if it is complete and no earlier change set can still arrive, or else null. */
-    private @Nullable Numbered next() {
-        if (assembler.last() == 0) {
-            return null;
-        }
-        Barrier reached = barrier;
-        if (reached == null) {
-            reached = new Barrier(assembler.last(), committedEnds());
-            barrier = reached;
-        }
-        if (!reader.hasReached(reached.ends())) {
-            return null;
-        }
-        Numbered next = assembler.next(reached.known());
-        if (next == null) {
-            barrier = null;
-            // If no transaction is open, the missing records of the last change set were compacted and will never
-            // arrive.
-            return version(reached.ends()) == version(written.endOffsets()) ? assembler.force() : null;
-        }
-        if (next.version() == reached.known()) {
-            barrier = null;
-        }
-        return next;
-    }
-
-    /**
-     * The end offsets that the reader must reach before buffered change sets can be applied.
-     *
-     * @param known the highest version that was buffered before the offsets were fetched
-     * @param ends the end offset of the committed records in each partition
-     */
-    private record Barrier(long known, Map<TopicPartition, Long> ends) {}
-
-    private void read(ConsumerRecord<byte[], byte[]> record) {
-        read(record, assembler::add);
-    }
-
-    private void read(
-            ConsumerRecord<byte[], byte[]> record, BiConsumer<ChangeSetHeader, Consumer<ChangeSet.Builder>> target) {
-        if (record.key() != null && Keys.isProbe(record.key())) {
-            return;
-        }
-        ChangeSetHeader header = null;
-        try {
-            header = ChangeSetHeader.of(record.headers())
-                    .orElseThrow(() -> new UndecodableException("no change set header"));
-            target.accept(header, change(record));
-        } catch (UndecodableException | IllegalArgumentException e) {
-            if (header != null) {
-                target.accept(header, changes -> {});
-            }
-            if (skipped++ == 0) {
-                LOG.warn(
-                        "Skipping records that are not entities, such as offset {} of partition {} of {}: {}",
-                        record.offset(),
-                        record.partition(),
-                        record.topic(),
-                        e.getMessage());
-            }
-            undecodable.increment();
-        }
-    }
-
-    private static Consumer<ChangeSet.Builder> change(ConsumerRecord<byte[], byte[]> record)
-            throws UndecodableException {
-        if (record.key() == null) {
-            throw new UndecodableException("no key");
-        }
-        EntityId id = EntityId.of(new String(record.key(), StandardCharsets.UTF_8));
-        if (record.value() == null) {
-            return changes -> changes.delete(id);
-        }
-        PhysicalEntity entity = entity(record);
-        return changes -> changes.upsert(entity);
     }
 
     /** Decodes a record that has a key and a value. */
