@@ -36,6 +36,7 @@ import io.hereabouts.security.Audit;
 import io.hereabouts.security.HttpAuthenticator;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.WorldModel;
+import io.hereabouts.world.feed.EntitiesTopic;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -80,8 +81,8 @@ public final class Console implements AutoCloseable, HealthCheck {
                                 world,
                                 positions,
                                 indexed,
-                                config.descriptors(),
-                                config.topics().partitions())
+                                new EntitiesTopic(config.kafka(), config.topics()),
+                                config.descriptors())
                         .addTo(routes);
                 LiveApi live = started.add(new LiveApi(config, logins, indexed));
                 live.addTo(routes);

@@ -32,9 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A client of the console's HTTP API, together with the command-line options for the console's URL and the user. */
-final class ConsoleClient {
+public final class ConsoleClient {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** A parser that keeps decimal numbers exactly as written, so that printed payloads do not change. */
     private static final ObjectMapper JSON = JsonMappers.PLAIN
@@ -58,6 +59,15 @@ final class ConsoleClient {
 
     private @Nullable HttpClient http;
 
+    public StackSettings settings() throws InvalidSettingsException {
+        return options.load();
+    }
+
+    /** Returns false if the console's port is unknown, because the settings let the console choose any free port. */
+    public boolean hasAddress() throws InputException, InvalidSettingsException {
+        return console().getPort() != 0;
+    }
+
     /**
      * Sends a request to the console, and returns the JSON body of the response, or a missing node if there is no body.
      *
@@ -75,7 +85,7 @@ final class ConsoleClient {
      *
      * @throws FailedException if the console does not answer
      */
-    HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
+    public HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
             throws InputException, InvalidSettingsException, FailedException, InterruptedException {
         URI console = console();
         HttpRequest.Builder request = HttpRequest.newBuilder(
@@ -88,7 +98,10 @@ final class ConsoleClient {
             request.header("Authorization", authorization);
         }
         if (http == null) {
-            http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            http = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .build();
         }
         try {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());

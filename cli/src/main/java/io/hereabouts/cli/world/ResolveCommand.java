@@ -4,22 +4,19 @@ import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.common.InputText;
 import io.hereabouts.cli.common.Json;
 import io.hereabouts.cli.common.Plural;
-import io.hereabouts.cli.common.SettingsOptions;
 import io.hereabouts.cli.common.WorldAccess;
+import io.hereabouts.cli.console.ConsoleClient;
 import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.InvalidDescriptorException;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.descriptor.DescriptorParser;
-import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.RecentPositions;
 import io.hereabouts.world.Resolution;
-import io.hereabouts.world.StageFilterHint;
 import io.hereabouts.world.UnknownReferences;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
@@ -44,13 +41,14 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the entities that a neighborhood contains.",
             "Resolves a descriptor against the world model, and prints the result of each stage. Use the"
-                    + " command to test a descriptor before you subscribe with it. See docs/guides/neighborhoods.md."
+                    + " command to test a descriptor before you subscribe with it. See docs/guides/neighborhoods.md.",
+            "A world model in memory is loaded from Kafka only if the console of the same system cannot answer."
         },
         footer = {"hereabouts resolve near.json", "hereabouts resolve near.json --geojson > near.geojson"})
 public final class ResolveCommand implements Callable<Integer> {
 
     @Mixin
-    private SettingsOptions options;
+    private ConsoleClient console;
 
     @Parameters(paramLabel = "FILE", description = "JSON file with a neighborhood descriptor; - reads standard input")
     private Path file = Path.of("-");
@@ -68,38 +66,42 @@ public final class ResolveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        StackSettings settings = options.load();
-        NeighborhoodDescriptor descriptor = descriptor(settings);
+        StackSettings settings = console.settings();
+        DescriptorParser parser = new DescriptorParser(Settings.descriptorLimits(settings));
+        String text = InputText.read("", file);
+        NeighborhoodDescriptor descriptor = descriptor(parser, text);
         Wiring wiring = Wiring.of(settings);
-        try (WorldSource world = WorldAccess.world(settings, wiring);
-                RecentPositions positions = wiring.positions()) {
-            Resolution resolution = world.world().resolve(descriptor, UnknownReferences.REFUSE, positions);
-            print(descriptor, resolution, world.world());
-            resolution
-                    .positionWarning()
-                    .ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
-            String warning = CategoryWarning.line(CategoryWarning.in(descriptor, resolution, world.world()));
-            if (!warning.isEmpty()) {
-                spec.commandLine().getErr().println("warning: " + warning);
+        try {
+            if (settings.world().kind() == StackSettings.Kind.MEMORY && console.hasAddress()) {
+                Optional<ResolutionReport> answer = new ConsoleResolver(
+                                console, spec.commandLine().getErr())
+                        .resolve(descriptor, text, WorldAccess.entitiesTopic(settings, wiring));
+                if (answer.isPresent()) {
+                    print(descriptor, answer.get());
+                    return 0;
+                }
             }
-            StageFilterHint.of(descriptor, resolution, world.world())
-                    .ifPresent(hint -> spec.commandLine().getErr().println("warning: " + hint));
-            return 0;
-        } catch (UnresolvableException e) {
+            try (WorldSource world = WorldAccess.world(settings, wiring);
+                    RecentPositions positions = wiring.positions()) {
+                Resolution resolution = world.world().resolve(descriptor, UnknownReferences.REFUSE, positions);
+                print(descriptor, ResolutionReport.of(descriptor, resolution, world.world()));
+                return 0;
+            }
+        } catch (UnresolvableException | ConsoleResolver.RefusedException e) {
             throw new InputException(file + ": " + e.getMessage());
         }
     }
 
-    private NeighborhoodDescriptor descriptor(StackSettings settings) throws InputException, InvalidSettingsException {
-        DescriptorParser parser = new DescriptorParser(Settings.descriptorLimits(settings));
+    private NeighborhoodDescriptor descriptor(DescriptorParser parser, String text) throws InputException {
         try {
-            return parser.parse(InputText.read("", file));
+            return parser.parse(text);
         } catch (InvalidDescriptorException e) {
             throw new InputException(file + ": " + e.getMessage());
         }
     }
 
-    private void print(NeighborhoodDescriptor descriptor, Resolution resolution, WorldModel world) throws Exception {
+    private void print(NeighborhoodDescriptor descriptor, ResolutionReport resolution) throws Exception {
+        WorldModel world = resolution.entities();
         PrintWriter out = spec.commandLine().getOut();
         List<List<String>> stages =
                 resolution.stages().stream().map(ResolveCommand::values).toList();
@@ -116,7 +118,7 @@ public final class ResolveCommand implements Callable<Integer> {
                 if (descriptor.stages().get(i).moving()) {
                     entities = "moving, " + (descriptor.takesAnyEntity() ? "any publication" : entities)
                             + " if its location meets the stage's condition (references: "
-                            + resolution.movingReferences().size() + ")";
+                            + resolution.movingReferences() + ")";
                 }
                 out.println("stage " + i + ": " + entities + selected);
                 printWithNames(resolution.stages().get(i), world, out);
@@ -127,6 +129,7 @@ public final class ResolveCommand implements Callable<Integer> {
                             : Plural.entities(resolution.selected().size())) + ", world version "
                     + resolution.worldVersion());
         }
+        resolution.warnings().forEach(text -> spec.commandLine().getErr().println("warning: " + text));
     }
 
     private static void printWithNames(List<EntityId> ids, WorldModel world, PrintWriter out) throws Exception {

@@ -26,13 +26,12 @@ import io.hereabouts.schemas.geometry.GeometryCodec;
 import io.hereabouts.schemas.subscription.ConstraintParser;
 import io.hereabouts.security.HttpAuthenticator.Caller;
 import io.hereabouts.security.Permission;
-import io.hereabouts.world.CategoryWarning;
 import io.hereabouts.world.PositionSource;
 import io.hereabouts.world.Resolution;
-import io.hereabouts.world.StageFilterHint;
 import io.hereabouts.world.UnresolvableException;
 import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.WorldUnavailableException;
+import io.hereabouts.world.feed.EntitiesTopic;
 import io.hereabouts.world.filter.FilterBuilder;
 import io.hereabouts.world.filter.FilterBuilder.TooLargeException;
 import io.javalin.http.HandlerType;
@@ -41,9 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import net.sf.geographiclib.Geodesic;
 import net.sf.geographiclib.GeodesicMask;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +65,8 @@ public final class ResolveApi {
     private static final int CHECKS = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private record Resolved(long worldVersion, int count, List<String> warnings, List<ResolvedStage> stages) {}
+    private record Resolved(
+            long worldVersion, int count, int movingReferences, List<String> warnings, List<ResolvedStage> stages) {}
 
     private record ResolvedStage(
             int count,
@@ -86,6 +84,7 @@ public final class ResolveApi {
     private final WorldModel world;
     private final PositionSource positions;
     private final IndexedWorld indexed;
+    private final EntitiesTopic topic;
     private final DescriptorLimits limits;
     private final FilterBuilder filters;
 
@@ -96,12 +95,17 @@ public final class ResolveApi {
     private final Shares checks = new Shares("checks of subscriptions", CHECKS, TIMEOUT);
 
     public ResolveApi(
-            WorldModel world, PositionSource positions, IndexedWorld indexed, DescriptorLimits limits, int partitions) {
+            WorldModel world,
+            PositionSource positions,
+            IndexedWorld indexed,
+            EntitiesTopic topic,
+            DescriptorLimits limits) {
         this.world = world;
         this.positions = positions;
         this.indexed = indexed;
+        this.topic = topic;
         this.limits = limits;
-        this.filters = new FilterBuilder(world, partitions);
+        this.filters = new FilterBuilder(world, topic.topics().partitions());
     }
 
     public void addTo(Routes routes) {
@@ -116,23 +120,44 @@ public final class ResolveApi {
     }
 
     private Resolved resolve(Request request)
-            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException {
+            throws InvalidDescriptorException, UnresolvableException, WorldUnavailableException, TooLargeException,
+                    InterruptedException {
+        boolean withProperties = request.flag("properties");
+        requireWorld(request.query("world"));
         NeighborhoodDescriptor descriptor =
                 new DescriptorParser(limits).parse(Request.text(request.http(), Request.MAX_BODY_BYTES));
-        return describe(descriptor, filters.check(descriptor, entity -> {
+        Resolution resolution = filters.check(descriptor, entity -> {
             request.caller().requireStateOf(entity);
             return positions.of(entity);
-        }));
+        });
+        return describe(descriptor, resolution, withProperties);
     }
 
-    private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution)
+    /** Refuses a request that is meant for another system, or for a world version that has not arrived here yet. */
+    private void requireWorld(String expected) throws WorldUnavailableException, InterruptedException {
+        if (expected.isEmpty()) {
+            return;
+        }
+        if (!expected.matches("[\\w-]+:\\d{1,18}")) {
+            throw new HttpStatusException(400, "world: expected the id of a Kafka topic, a colon and a world version");
+        }
+        int colon = expected.indexOf(':');
+        if (!expected.substring(0, colon).equals(topic.id())) {
+            throw new HttpStatusException(409, "world: the console belongs to another system");
+        }
+        if (world.version() < Long.parseLong(expected.substring(colon + 1))) {
+            throw new HttpStatusException(409, "world: the console has not read this world version yet");
+        }
+    }
+
+    private Resolved describe(NeighborhoodDescriptor descriptor, Resolution resolution, boolean withProperties)
             throws WorldUnavailableException {
-        WorldIndex index = indexed.recent();
         List<ResolvedStage> stages = new ArrayList<>();
         int bytes = FEATURE_BYTES / 2 / descriptor.stages().size();
         for (int i = 0; i < descriptor.stages().size(); i++) {
             Stage stage = descriptor.stages().get(i);
-            List<EntityFeature> references = new ArrayList<>(features(index, stage.named(), resolution, bytes));
+            List<EntityFeature> references =
+                    new ArrayList<>(features(stage.named(), resolution, bytes, withProperties));
             for (Reference reference : stage.references()) {
                 if (reference instanceof Reference.ToGeometry inline) {
                     references.add(EntityFeature.of(GeometryCodec.readWkt(inline.wkt())));
@@ -144,26 +169,27 @@ public final class ResolveApi {
                     descriptor.select().contains(i),
                     stage.moving(),
                     references,
-                    features(index, ids, resolution, bytes)));
+                    features(ids, resolution, bytes, withProperties)));
         }
-        List<String> warnings = Stream.of(
-                        resolution.positionWarning().stream(),
-                        CategoryWarning.in(descriptor, resolution, world).stream()
-                                .map(CategoryWarning::text),
-                        StageFilterHint.of(descriptor, resolution, world).stream())
-                .flatMap(Function.identity())
-                .toList();
-        return new Resolved(resolution.worldVersion(), resolution.selected().size(), warnings, stages);
+        return new Resolved(
+                resolution.worldVersion(),
+                resolution.selected().size(),
+                resolution.movingReferences().size(),
+                resolution.warnings(descriptor, world),
+                stages);
     }
 
-    private static List<EntityFeature> features(
-            WorldIndex index, List<EntityId> ids, Resolution resolution, int bytes) {
+    private List<EntityFeature> features(List<EntityId> ids, Resolution resolution, int bytes, boolean withProperties)
+            throws WorldUnavailableException {
+        // The index may be slightly outdated. It is used for a map, and instead of copying entities from a database.
+        WorldIndex index = withProperties && world.isInMemory() ? null : indexed.recent();
+        List<PhysicalEntity> entities = new ArrayList<>();
+        for (EntityId id : ids.subList(0, Math.min(ids.size(), MAX_FEATURES))) {
+            (index == null ? world.entity(id) : index.entity(id)).ifPresent(entities::add);
+        }
         return new AnswerBudget(Request.JSON, bytes)
-                .take(ids.stream()
-                        .limit(MAX_FEATURES)
-                        .map(index::entity)
-                        .filter(Optional::isPresent)
-                        .map(entity -> EntityFeature.of(placed(entity.orElseThrow(), resolution))));
+                .take(entities.stream()
+                        .map(each -> EntityFeature.of(withProperties ? each : placed(each, resolution))));
     }
 
     /** Returns the entity without its properties, and at its position if it is a moving reference. */

@@ -2,6 +2,8 @@ package io.hereabouts.world;
 
 import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.geofence.Location;
+import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,15 @@ public record Resolution(
                 movingReferences,
                 positions,
                 filterWarnings);
+    }
+
+    /** Returns all warnings for the author of the descriptor, who may read the world model. */
+    public List<String> warnings(NeighborhoodDescriptor descriptor, WorldModel world) throws WorldUnavailableException {
+        List<String> warnings = new ArrayList<>();
+        positionWarning().ifPresent(warnings::add);
+        CategoryWarning.in(descriptor, this, world).forEach(warning -> warnings.add(warning.text()));
+        StageFilterHint.of(descriptor, this, world).ifPresent(warnings::add);
+        return warnings;
     }
 
     /** Returns a warning if some references have neither a geometry nor a recent position. */

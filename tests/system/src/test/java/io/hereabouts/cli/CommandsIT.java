@@ -499,10 +499,11 @@ class CommandsIT {
                 directory.resolve("typo.json"),
                 Files.readString(directory.resolve("near.json")).replace("detector", "detectors"));
 
-        CommandResult resolved = kafka("resolve", path("typo.json"));
+        CommandResult resolved = kafka("resolve", path("typo.json"), "--set=console.port=0");
         assertThat(resolved.code()).isZero();
         assertThat(resolved.err()).contains("warning: " + warning);
-        assertThat(kafka("resolve", path("near.json")).err()).isEmpty();
+        assertThat(kafka("resolve", path("near.json"), "--set=console.port=0").err())
+                .isEmpty();
 
         String status = "$hereabouts/neighborhoods/#";
         CommandResult subscribed = mqtt(

@@ -139,7 +139,10 @@ class ConnectIT {
         // One more publication about each detector marks the end, because any unexpected message would arrive before
         // it.
         List<String> detectors = new ArrayList<>();
-        stack.run("resolve", x, "--json").json().path("selected").forEach(id -> detectors.add(id.asText()));
+        stack.run("resolve", x, "--json", "--set=console.port=0")
+                .json()
+                .path("selected")
+                .forEach(id -> detectors.add(id.asText()));
         assertThat(detectors).hasSize(20);
         detectors.forEach(id -> publisher.publish("sensors/" + id + "/traffic", AT_LEAST_ONCE, "last", "entity", id));
         List<String> expected = rows.stream()

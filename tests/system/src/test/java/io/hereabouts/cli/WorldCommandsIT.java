@@ -5,17 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.hereabouts.cli.launcher.EmbeddedStack;
 import io.hereabouts.cli.launcher.WorldSource;
+import io.hereabouts.console.Console;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.feed.EntitiesTopic;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -32,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WorldCommandsIT {
 
+    private static final String NO_CONSOLE = "--set=console.port=0";
+
     private Path directory = Path.of("");
     private EmbeddedStack stack;
 
@@ -39,8 +50,8 @@ class WorldCommandsIT {
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
         SampleWorld.write(directory);
-        Map<String, String> settings =
-                Map.of("data", directory.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0");
+        Map<String, String> settings = Map.of(
+                "data", directory.resolve("data").toString(), "kafka.port", "0", "mqtt.port", "0", "console.port", "0");
         stack = EmbeddedStack.launch(Settings.load(Optional.empty(), settings, Map.of()), new SimpleMeterRegistry());
     }
 
@@ -356,19 +367,95 @@ class WorldCommandsIT {
     @Test
     @Order(30)
     void shouldResolve() throws Exception {
-        assertThat(kafka("resolve", path("near.json")).out()).contains("stage 0: 1 entity, selected", "  d1");
-        assertThat(kafka("resolve", path("near.json"), "--json")
+        assertThat(resolve(NO_CONSOLE, "near.json").out()).contains("stage 0: 1 entity, selected", "  d1");
+        assertThat(resolve(NO_CONSOLE, "near.json", "--json")
                         .json()
                         .path("selected")
                         .toString())
                 .isEqualTo("[\"d1\"]");
-        JsonNode geoJson = kafka("resolve", path("near.json"), "--geojson").json();
+        JsonNode geoJson = resolve(NO_CONSOLE, "near.json", "--geojson").json();
         assertThat(geoJson.path("features").path(0).path("id").asText()).isEqualTo("d1");
         assertThat(geoJson.at("/features/0/properties/kind").asText()).isEqualTo("detector");
 
-        CommandResult unknown = kafka("resolve", path("unknown.json"));
+        CommandResult unknown = resolve(NO_CONSOLE, "unknown.json");
         assertThat(unknown.code()).isEqualTo(2);
         assertThat(unknown.err()).contains("$.stages[0].references", "z9");
+    }
+
+    @Test
+    @Order(61)
+    void shouldPrintTheSameWhenTheConsoleResolves() throws Exception {
+        Files.writeString(directory.resolve("typo.json"), "{\"stages\": [{\"categories\": [\"zones\", \"roads\"]}]}");
+        Files.writeString(
+                directory.resolve("moving.json"),
+                Files.readString(directory.resolve("near.json")).replace("\"where\"", "\"moving\": true, \"where\""));
+        String town = Path.of("../../docs/examples/neighborhoods/parking-at-through-roads.json")
+                .toAbsolutePath()
+                .toString();
+        EntitiesTopic topic =
+                new EntitiesTopic(stack.wiring().kafka(), stack.wiring().topics());
+        long version = resolve(NO_CONSOLE, "near.json", "--json")
+                .json()
+                .path("worldVersion")
+                .asLong();
+        assertThat(topic.lastVersion()).isEqualTo(version);
+        try (Console console = stack.startConsole(new SimpleMeterRegistry())) {
+            String address = "--console=http://127.0.0.1:" + console.port();
+            String world = topic.id() + ":" + version;
+            Awaitility.await().until(() -> statusOfResolve(console, world) == 200);
+            assertThat(statusOfResolve(console, topic.id() + ":" + (version + 1)))
+                    .isEqualTo(409);
+            assertThat(statusOfResolve(console, "other:0")).isEqualTo(409);
+            assertThat(statusOfResolve(console, "other")).isEqualTo(400);
+
+            for (List<String> arguments : List.of(
+                    List.of(town),
+                    List.of(town, "--json"),
+                    List.of(town, "--geojson"),
+                    List.of("moving.json"),
+                    List.of("typo.json"),
+                    List.of("unknown.json"))) {
+                String[] options = arguments.stream().skip(1).toArray(String[]::new);
+                assertThat(resolve(address, arguments.getFirst(), options))
+                        .isEqualTo(resolve(NO_CONSOLE, arguments.getFirst(), options));
+            }
+            // The limit applies only where the command resolves by itself, so this result comes from the console.
+            String limit = "--set=neighborhood.max-entities=1";
+            assertThat(resolve(address, town, limit).out()).contains("parking/1", "parking/2");
+            assertThat(resolve(NO_CONSOLE, town, limit).err()).contains("the limit is 1");
+
+            String otherSystem = "--set=topics.prefix=other.";
+            assertThat(kafka("topics", "init", otherSystem, "--set=topics.partitions=1")
+                            .code())
+                    .isZero();
+            assertThat(resolve(address, "near.json", otherSystem).err())
+                    .contains("the console belongs to another system", "z1");
+        }
+    }
+
+    @Test
+    @Order(62)
+    void shouldExportOnlyTheLastVersionOfEachEntity() throws Exception {
+        kafka("world", "import", poles("flag/", "1", "2", "3").toString(), "--category", "raised");
+        kafka("world", "import", poles("flag/", "2").toString(), "--category", "lowered", "--replace-other-categories");
+        kafka("world", "delete", "flag/3", "--yes");
+
+        assertThat(kafka("world", "export", "--category", "raised").json().findValuesAsText("id"))
+                .containsExactly("flag/1");
+    }
+
+    private int statusOfResolve(Console console, String world) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + console.port() + "/api/resolve?world=" + world);
+        var body = HttpRequest.BodyPublishers.ofFile(directory.resolve("near.json"));
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(HttpRequest.newBuilder(uri).POST(body).build(), HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
+        }
+    }
+
+    private CommandResult resolve(String console, String file, String... options) {
+        return kafka(Stream.concat(Stream.of("resolve", path(file), console), Stream.of(options))
+                .toArray(String[]::new));
     }
 
     @Test
