@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.delivery;
 
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.function.Predicate;
@@ -31,6 +32,11 @@ public interface DeliveryInterceptor {
     /** Returns whether a subscription may receive a delivery that its restored session reads while it catches up. */
     default boolean admitsMissed(Routed routed, Subscription subscription) {
         return true;
+    }
+
+    /** Returns the retained messages that the client may have missed, to be stored with its session; null for none. */
+    default @Nullable StoredRetainedGap retainedGap(String client) {
+        return null;
     }
 
     /** Called when Kafka has lost records, so that stored offsets of deliveries may now refer to other records. */

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -53,6 +54,20 @@ public final class Watermarks {
         return at >= 0 && offset <= offsets[at];
     }
 
+    public boolean covers(SourcePosition position) {
+        return covers(position.generation(), position.partition(), position.offset());
+    }
+
+    /** Returns whether no offset of {@code other} is higher. Ignores leader epochs. */
+    public boolean coversAll(Watermarks other) {
+        return IntStream.range(0, other.sources.length).allMatch(i -> other.offsets[i] <= offsetIn(other.sources[i]));
+    }
+
+    private long offsetIn(long source) {
+        int at = Arrays.binarySearch(sources, source);
+        return at < 0 ? -1 : offsets[at];
+    }
+
     public boolean covers(Delivery delivery) {
         int at = Arrays.binarySearch(sources, source(delivery.getGeneration(), delivery.getPartition()));
         return at >= 0 && !isNew(at, delivery.getLeaderEpoch(), delivery.getOffset());
@@ -90,6 +105,20 @@ public final class Watermarks {
     /** Marks the publication at this position, and all earlier ones in its partition, as seen. */
     public void advance(SourcePosition position) {
         advance(source(position.generation(), position.partition()), /* leaderEpoch= */ 0, position.offset());
+    }
+
+    /** Advances to the offsets of {@code other} as {@link #advance(SourcePosition)} does, without their epochs. */
+    public void advanceOffsets(Watermarks other) {
+        for (int i = 0; i < other.sources.length; i++) {
+            advance(other.sources[i], /* leaderEpoch= */ 0, other.offsets[i]);
+        }
+    }
+
+    /** Returns new watermarks that cover only what both this object and {@code other} cover. */
+    public Watermarks lowest(Watermarks other) {
+        Watermarks lowest = copy();
+        Arrays.setAll(lowest.offsets, i -> Math.min(offsets[i], other.offsetIn(sources[i])));
+        return lowest;
     }
 
     /** Marks the publication at this position, and all later ones in its partition, as not seen. */

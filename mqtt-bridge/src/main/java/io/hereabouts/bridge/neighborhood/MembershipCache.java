@@ -9,6 +9,7 @@ import io.hereabouts.schemas.kafka.Generation;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.Partitions;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.record.FilterBytes;
 import io.hereabouts.schemas.record.SliceIds;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -258,6 +260,24 @@ public final class MembershipCache implements Membership {
         List<String> all = new ArrayList<>();
         slices.getOrDefault(neighborhood, new HashMap<>()).values().forEach(slice -> all.addAll(slice.ids()));
         return all;
+    }
+
+    @Override
+    public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
+        List<Set<String>> found = new ArrayList<>();
+        slices.getOrDefault(neighborhood, Map.of()).forEach((place, slice) -> {
+            if (test.test(new SourcePosition(
+                    place.generation(), place.partition(), slice.ref().offset()))) {
+                found.add(slice.ids());
+            }
+        });
+        return found;
+    }
+
+    /** Returns the position of a polled record of {@code filters}; empty if its generation is no longer read. */
+    public Optional<SourcePosition> positionOf(ConsumerRecord<byte[], byte[]> record) {
+        return Optional.ofNullable(indexes.get(record.topic()))
+                .map(index -> new SourcePosition(index.generation, record.partition(), record.offset()));
     }
 
     private static CachedSlice decode(SliceIndex.Ref ref, byte @Nullable [] value) throws UndecodableException {

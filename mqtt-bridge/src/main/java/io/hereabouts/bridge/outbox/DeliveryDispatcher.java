@@ -17,6 +17,7 @@ import io.hereabouts.bridge.subscription.Subscriptions;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.truncation.Truncation;
 import io.hereabouts.schemas.avro.Delivery;
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -24,6 +25,7 @@ import io.hereabouts.schemas.subscription.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -329,7 +331,11 @@ public final class DeliveryDispatcher {
 
     /** Encodes an outbox for storage; see {@link StoredOutbox#of}. */
     public StoredOutbox encode(Outbox outbox, boolean lagging, boolean isReleased) {
-        return StoredOutbox.of(outbox, position, lagging, isReleased, logs);
+        StoredRetainedGap gap = interceptors.stream()
+                .flatMap(each -> Stream.ofNullable(each.retainedGap(outbox.client)))
+                .findAny()
+                .orElse(null);
+        return StoredOutbox.of(outbox, position, lagging, isReleased, logs, gap);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.hereabouts.bridge.delivery.Recipient;
 import io.hereabouts.bridge.event.Events;
 import io.hereabouts.schemas.avro.RetainFlag;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.util.ArrayList;
@@ -58,6 +59,10 @@ public final class Outbox {
 
     /** The placeholders with which the outbox was decoded, until {@link Placeholder#takeStored} is called. */
     List<StoredPlaceholder> storedPlaceholders = List.of();
+
+    /** The gap with which the session was stored, until {@link Outboxes#takeRetainedGap} takes it. */
+    @Nullable
+    StoredRetainedGap storedGap;
 
     /** The user whose share of memory this outbox consumes; null without a security file. */
     @Nullable

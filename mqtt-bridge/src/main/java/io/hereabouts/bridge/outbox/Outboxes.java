@@ -17,6 +17,7 @@ import io.hereabouts.runtime.ops.SharedBudget;
 import io.hereabouts.runtime.settings.StackSettings;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.avro.RetainFlag;
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.kafka.Keys;
 import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.mqtt.DropReason;
@@ -30,6 +31,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -188,6 +190,20 @@ public final class Outboxes {
     public boolean hasPassed(String client, SourcePosition publication, long offset) {
         Outbox outbox = byClient.get(client);
         return outbox != null && outbox.progress.hasPassed(publication, offset);
+    }
+
+    /** Returns the publications that a restored session has got past, on its previous edge or in its catch-up. */
+    public Watermarks passedBy(String client) {
+        Outbox outbox = byClient.get(client);
+        return outbox == null ? new Watermarks() : outbox.progress.seen();
+    }
+
+    /** Returns, only once, the retained messages that a session which has just been restored may have missed. */
+    public @Nullable StoredRetainedGap takeRetainedGap(String client) {
+        Outbox outbox = Objects.requireNonNull(byClient.get(client));
+        StoredRetainedGap stored = outbox.storedGap;
+        outbox.storedGap = null;
+        return stored;
     }
 
     /**

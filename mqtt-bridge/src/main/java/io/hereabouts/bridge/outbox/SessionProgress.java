@@ -88,6 +88,11 @@ final class SessionProgress {
         return seen == null || (catchingUp ? seen.advance(routed.delivery()) : !seen.covers(routed.delivery()));
     }
 
+    /** See {@link Outboxes#passedBy}. The caller must not change the result. */
+    Watermarks seen() {
+        return seen == null ? new Watermarks() : seen;
+    }
+
     /** See {@link Outboxes#hasPassed}. */
     boolean hasPassed(SourcePosition publication, long deliveryOffset) {
         return seen != null
@@ -110,7 +115,7 @@ final class SessionProgress {
      * @param consumed the position of the edge's consumer, which applies once the session has caught up
      */
     LogPosition position(LogPosition consumed) {
-        Watermarks own = seen == null ? new Watermarks() : seen;
+        Watermarks own = seen();
         return catchingUp
                 ? new LogPosition(edge, nextOffset(), own.copy())
                 : new LogPosition(edge, Math.max(offset, consumed.offset()), own.merged(consumed.watermarks()));

@@ -7,6 +7,7 @@ import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.record.UndecodableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +41,12 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
      * @param isReleased whether the session is leaving this edge, so that later checkpoints say nothing about it
      */
     public static StoredOutbox of(
-            Outbox outbox, LogPosition consumed, boolean lagging, boolean isReleased, DeliveryLog log) {
+            Outbox outbox,
+            LogPosition consumed,
+            boolean lagging,
+            boolean isReleased,
+            DeliveryLog log,
+            @Nullable StoredRetainedGap gap) {
         CopyQueue waiting = outbox.waiting;
         List<Copy> first = new ArrayList<>(outbox.window.copies());
         first.addAll(waiting.front());
@@ -85,7 +91,8 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                         needs,
                         outbox.losses.count(),
                         outbox.upgradesQos,
-                        placeholders),
+                        placeholders,
+                        gap),
                 pages);
     }
 
@@ -119,7 +126,8 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 Map.of(),
                 outbox.losses.count(),
                 outbox.upgradesQos,
-                List.of());
+                List.of(),
+                /* retainedGap= */ null);
     }
 
     /**
@@ -162,7 +170,8 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
                 Map.of(),
                 0L,
                 false,
-                List.of());
+                List.of(),
+                /* retainedGap= */ null);
     }
 
     /**
@@ -184,11 +193,13 @@ public record StoredOutbox(StoredQueue queue, Map<Long, byte[]> pages) {
             Outbox empty = all.newOutbox(client, progress);
             empty.waiting.restore(List.of(), queue.getFirstPage() + queue.getPages(), List.of(), List.of());
             empty.upgradesQos = queue.getUpgradesQos();
+            empty.storedGap = queue.getRetainedGap();
             return empty;
         }
         Outbox outbox = all.newOutbox(client, progress);
         outbox.upgradesQos = queue.getUpgradesQos();
         outbox.losses.add(queue.getLost());
+        outbox.storedGap = queue.getRetainedGap();
         outbox.storedPlaceholders = queue.getPlaceholders();
         List<Copy> front = CopyPage.decode(client, queue.getFront());
         int inFlight = Math.min(front.size(), queue.getPacketIds().size());

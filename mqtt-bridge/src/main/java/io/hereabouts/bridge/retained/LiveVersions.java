@@ -96,6 +96,19 @@ public final class LiveVersions implements DeliveryInterceptor {
         return indexed != null && indexed.position().equals(message.position()) && !isOvertaken(message);
     }
 
+    /**
+     * Returns false for an outdated message that depends on the subscriber's place. The subscriber may have been
+     * elsewhere when the message was replaced or cleared, and would then keep it for good.
+     */
+    boolean isCurrentFor(Subscription subscription, RetainedMessage message) {
+        return !Move.canSend(subscription, message.hasGeofence()) || isNewest(message);
+    }
+
+    /** Returns whether the subscription is known to have been given this version of the message, or a later one. */
+    boolean hasGiven(Subscription subscription, RetainedMessage message) {
+        return copies.atLeast(subscription, message.key(), message.position()).isPresent();
+    }
+
     /** Returns whether a newer version of the message, or its clearing, has recently been delivered live. */
     boolean isOvertaken(RetainedMessage message) {
         return lastDelivery(message.key())
@@ -128,30 +141,43 @@ public final class LiveVersions implements DeliveryInterceptor {
 
     /**
      * Sends a new message to the subscriptions that it matches now, but that were elsewhere at its live delivery, or
-     * whose region was not active yet. The {@link RoutingWatermark} must have passed the message.
+     * whose region was not active yet. Those to which a move has sent the version before it get an empty message if the
+     * new version does not reach them. The {@link RoutingWatermark} must have passed the message.
      */
-    void sendIfMissed(RetainedMessage message) {
+    void sendIfMissed(RetainedCandidate candidate) {
+        Retained message = candidate.retained();
         Optional<Delivered> live =
                 lastDelivery(message.key()).filter(last -> last.position().equals(message.position()));
         // Without the record of who has received the message live, all of these subscribers would get a duplicate.
-        if (!isNewest(message)
-                || live.filter(last -> copies.mayHaveEvictedSince(last.copies()))
-                        .isPresent()) {
+        if (live.filter(last -> copies.mayHaveEvictedSince(last.copies())).isPresent()) {
             return;
         }
-        Set<Long> handles = new HashSet<>(live.map(Delivered::handles).orElse(List.of()));
+        List<Long> handles = live.map(Delivered::handles).orElse(List.of());
+        if (isNewest(message)) {
+            Message decoded = message.message();
+            senders.candidates(decoded, withRegions(handles, message)).stream()
+                    .filter(each -> isRecorded(each, message.hasGeofence()) && !hasGiven(each, message))
+                    .forEach(each -> senders.offer(each, message, decoded));
+        }
+        RetainedMessage indexed = places.get(message.key());
+        RetainedMessage next = indexed != null && isNewest(indexed) ? indexed : null;
+        for (Retained old : candidate.replaced()) {
+            senders.candidates(old.message(), withRegions(handles, old)).stream()
+                    .filter(each -> hasGiven(each, old) && !mayHaveSentNewer(each, old))
+                    .forEach(each -> senders.offerClearing(each, old, next));
+        }
+        senders.flush();
+    }
+
+    private static Set<Long> withRegions(List<Long> matched, RetainedMessage message) {
+        Set<Long> handles = new HashSet<>(matched);
         Location at = message.location();
         if (at != null) {
             long[] regions = new long[Region.MAX_PER_LOCATION];
             Arrays.stream(regions, 0, Region.handlesAt(at.lon(), at.lat(), regions))
                     .forEach(handles::add);
         }
-        senders.offerToMatching(
-                message,
-                handles,
-                each -> isRecorded(each, message.hasGeofence())
-                        && copies.atLeast(each, message.key(), message.position())
-                                .isEmpty());
+        return handles;
     }
 
     /** A session that is catching up gets its live deliveries later, so its copies are not recorded now. */
@@ -206,9 +232,10 @@ public final class LiveVersions implements DeliveryInterceptor {
         }
         RetainedKey key = keyOf(routed.message());
         SourcePosition position = positionOf.apply(routed);
-        RetainedMessage indexed = places.get(key);
-        if (indexed != null && indexed.position().isBefore(position) && !isOvertaken(indexed)) {
-            // The catch-up is ahead of the edge's consumer and of the index, whose version a move must no longer send.
+        if (lastDelivery(key)
+                .filter(last -> !last.position().isBefore(position))
+                .isEmpty()) {
+            // The catch-up is ahead of the edge's consumer, so an older version in the table must no longer be sent.
             record(routed);
         }
         return copies.atLeast(subscription, key, position).isEmpty();

@@ -66,6 +66,7 @@ final class MoveQueue {
 
     private final Map<Entry, List<Trail>> trails = new LinkedHashMap<>(2);
     private int unfinishedSteps;
+    private int unfinishedSendings;
 
     void add(Subscription.Key subscription, Trail trail, boolean isAssumed) {
         List<Trail> earlier = trails.computeIfAbsent(new Entry(subscription, isAssumed), first -> new ArrayList<>(1));
@@ -76,6 +77,16 @@ final class MoveQueue {
     void waitFor(CompletableFuture<Void> step) {
         unfinishedSteps++;
         EdgeLoop.watch(step.thenRun(() -> unfinishedSteps--));
+    }
+
+    /** Makes all moves wait for the messages behind a placeholder, whose progress is stored with the session. */
+    void waitForSending(CompletableFuture<Void> sent) {
+        unfinishedSendings++;
+        waitFor(sent.thenRun(() -> unfinishedSendings--));
+    }
+
+    boolean hasUnsearchedMoves() {
+        return unfinishedSteps > unfinishedSendings || !trails.isEmpty();
     }
 
     boolean hasDueMoves(boolean isCatchingUp) {

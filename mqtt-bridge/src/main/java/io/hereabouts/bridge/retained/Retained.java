@@ -124,6 +124,11 @@ final class Retained extends RetainedMessage {
         return version;
     }
 
+    /** Returns where a version of this message's key was first written to the Kafka topic {@code retained}. */
+    SourcePosition recordOf(RetainedVersion ofKey) {
+        return RetainedCheckpoint.recordAt(ref.log().partition(), ofKey.firstOffset());
+    }
+
     /** Returns the value of the Kafka record. The caller must not change the array. */
     public byte[] framed() {
         return framed;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -67,12 +68,13 @@ final class RetainedDeliveries implements DeliveryInterceptor {
      *
      * @param request null if the subscription has not asked for retained messages
      * @param liveCount the number of live messages that the edge had recorded by then
+     * @param isSuspended whether the subscription has been restored, and the search of its gap has yet to begin
      */
-    private record Start(@Nullable RetainedRequest request, long liveCount, Skipped skipped) {
-        static final Start RESTORED = new Start(null, 0, Skipped.NONE);
+    private record Start(@Nullable RetainedRequest request, long liveCount, Skipped skipped, boolean isSuspended) {
+        static final Start RESTORED = new Start(null, 0, Skipped.NONE, /* isSuspended= */ false);
 
         long searchNumber() {
-            return request == null ? 0 : request.searchNumber;
+            return isSuspended ? Long.MAX_VALUE : request == null ? 0 : request.searchNumber;
         }
     }
 
@@ -118,8 +120,13 @@ final class RetainedDeliveries implements DeliveryInterceptor {
         this.versions = versions;
     }
 
-    /** Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}. */
-    CompletableFuture<RetainedSource.Matches> lookUp(List<Subscription> granted) {
+    /**
+     * Finds the retained messages for the subscriptions of one SUBSCRIBE; see {@link RetainedSource#lookUp}.
+     *
+     * @param started receives each request when its subscription begins, and whether the snapshot has all its matches
+     */
+    CompletableFuture<RetainedSource.Matches> lookUp(
+            List<Subscription> granted, BiConsumer<RetainedRequest, Boolean> started) {
         Map<Subscription.Key, RetainedRequest> requests = new LinkedHashMap<>();
         for (Subscription subscription : granted) {
             Subscription replaced = subscriptions.get(subscription.key());
@@ -131,8 +138,16 @@ final class RetainedDeliveries implements DeliveryInterceptor {
             }
         }
         long liveCountAtLookup = liveCount;
-        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender =
-                snapshot -> senders.create(served -> start(requests.remove(served.key()), snapshot, liveCountAtLookup));
+        Function<RetainedLookup.Snapshot, RetainedSource.Matches> sender = snapshot -> senders.create(
+                served -> {
+                    RetainedRequest request = requests.remove(served.key());
+                    if (request == null) {
+                        return List.of();
+                    }
+                    started.accept(request, snapshot.matches().containsKey(request) && !request.hasWaitingMatches);
+                    return start(request, snapshot, liveCountAtLookup);
+                },
+                versions::isCurrentFor);
         if (requests.isEmpty()) {
             return CompletableFuture.completedFuture(sender.apply(RetainedLookup.Snapshot.EMPTY));
         }
@@ -145,28 +160,49 @@ final class RetainedDeliveries implements DeliveryInterceptor {
         return matches;
     }
 
+    /** Keeps the entries into its neighborhood from a restored subscription, because {@link #searchGaps} finds them. */
+    void suspendCandidates(Subscription restored) {
+        starts.remove(restored.key());
+        if (RetainedSenders.wantsRetained(restored, /* replaced= */ null)) {
+            starts.put(restored.key(), new Start(null, liveCount, Skipped.NONE, /* isSuspended= */ true));
+        }
+    }
+
+    /** Makes candidates of the messages that restored subscriptions may have missed. */
+    void searchGaps(List<RetainedRequest> requests) {
+        for (RetainedRequest request : requests) {
+            // A subscription that has been repeated meanwhile keeps its start. It still gets the messages of the gap,
+            // because the catch-up has queued older versions behind its snapshot.
+            starts.computeIfPresent(
+                    request.subscription.key(),
+                    (key, start) -> start.isSuspended
+                            ? new Start(request, start.liveCount, start.skipped, /* isSuspended= */ false)
+                            : start);
+        }
+        if (!requests.isEmpty()) {
+            var done = CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY);
+            reader.accept(new RetainedLookup(requests, /* resumes= */ false, done));
+        }
+    }
+
     /** Returns the search for subscriptions that are already active, which passes its lookups to the reader. */
     static RetainedSenders.Search searchThrough(Consumer<RetainedLookup> reader) {
         return (subscription, among) -> {
-            var request = new RetainedRequest(subscription, /* replaces= */ false, among);
+            var request = new RetainedRequest(subscription, among);
             var lookup = new RetainedLookup(List.of(request), /* resumes= */ true, new CompletableFuture<>());
             reader.accept(lookup);
             return lookup.result().thenApply(snapshot -> snapshot.matches().getOrDefault(request, List.of()));
         };
     }
 
-    private List<Retained> start(
-            @Nullable RetainedRequest request, RetainedLookup.Snapshot snapshot, long liveCountAtLookup) {
-        if (request == null) {
-            return List.of();
-        }
+    private List<Retained> start(RetainedRequest request, RetainedLookup.Snapshot snapshot, long liveCountAtLookup) {
         List<Retained> matches = snapshot.matches().getOrDefault(request, List.of());
         Skipped skipped = startOf(request.subscription).skipped;
         if (!request.replaces && !matches.isEmpty()) {
             skipped = new Skipped(snapshot.published(), clock.millis() + MAX_SKIP_MILLIS);
             lastSkipped = skipped;
         }
-        starts.put(request.subscription.key(), new Start(request, liveCount, skipped));
+        starts.put(request.subscription.key(), new Start(request, liveCount, skipped, /* isSuspended= */ false));
         if (!request.replaces) {
             return matches;
         }
@@ -271,7 +307,7 @@ final class RetainedDeliveries implements DeliveryInterceptor {
             Subscription requested = request.subscription;
             Subscription current = subscriptions.get(requested.key());
             if (current != null
-                    && (isEnd || request.equals(startOf(current).request))
+                    && (isEnd || request.gap != null || request.equals(startOf(current).request))
                     && current.constraint().demandsSame(requested.constraint())) {
                 to.add(current);
             }
@@ -293,6 +329,9 @@ final class RetainedDeliveries implements DeliveryInterceptor {
     private void offerIfMissed(Retained retained, Set<Subscription> to) {
         to.removeIf(subscription -> {
             Start start = startOf(subscription);
+            if (start.request != null && start.request.gap != null && versions.hasGiven(subscription, retained)) {
+                return true;
+            }
             var last = live.last(retained.key(), subscription.neighborhood().handle(), start.liveCount);
             // Positions in different partitions of "publications" have no order. A live message from another partition
             // may be newer than the retained message, so the retained message is not sent after it.

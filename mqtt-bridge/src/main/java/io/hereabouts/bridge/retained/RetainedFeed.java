@@ -20,9 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,9 @@ final class RetainedFeed {
      * is to get them. At this limit, the search for {@link #deferred} requests pauses.
      */
     static final int MAX_WAITING_PAIRS = 50_000;
+
+    /** The limit on the deferred searches between two polls, because all sessions of a failed edge can have one. */
+    private static final int MAX_DEFERRED_SEARCHES = 500;
 
     private static final Comparator<Retained> BY_POSITION =
             Comparator.comparing(Retained::position, RetainedMessage.SENDING_ORDER);
@@ -89,8 +96,23 @@ final class RetainedFeed {
      */
     private final Map<Subscription.Key, RetainedRequest> deferred = new LinkedHashMap<>();
 
+    private final Deque<RetainedRequest> deferredGaps = new ArrayDeque<>();
+
     /** The retained messages whose publications Kafka has lost, so that no router will ever reach them. */
     private final Set<Retained> truncated = Collections.newSetFromMap(new WeakHashMap<>());
+
+    private final RecentChanges changes = new RecentChanges();
+
+    /** The messages that were cleared, and the messages with a geofence that were replaced. */
+    private final RecentChanges ends = new RecentChanges();
+
+    private final Watermarks publicationEnds = new Watermarks();
+
+    /** The number of {@link #arrivals} of each neighborhood. */
+    private final Map<NeighborhoodId, Integer> arrivalCounts = new HashMap<>();
+
+    /** An immutable copy of the keys of {@link #arrivalCounts}; null after these keys have changed. */
+    private @Nullable Set<NeighborhoodId> entered;
 
     private long searches;
 
@@ -130,6 +152,11 @@ final class RetainedFeed {
         int total = 0;
         for (RetainedRequest request : lookup.requests()) {
             request.searchNumber = ++searches;
+            request.publicationEnds = publicationEnds();
+            if (request.gap != null) {
+                Watermarks read = request.gap.bounds.slices();
+                request.gap.mayHaveEntered(members.slices(request.subscription.neighborhood(), at -> !read.covers(at)));
+            }
             beginGracePeriod(request, now);
             if (total >= MAX_SNAPSHOT_MESSAGES || lookup.result().isDone()) {
                 defer(request);
@@ -145,6 +172,7 @@ final class RetainedFeed {
                         && retained.ref().appendedAt() > wallClock.millis() - graceMillis
                         && !routed.test(retained);
                 if (mustWait) {
+                    request.hasWaitingMatches = true;
                     waiting.add(retained, request, List.of());
                 } else {
                     first.add(retained);
@@ -159,7 +187,11 @@ final class RetainedFeed {
     }
 
     private void defer(RetainedRequest request) {
-        deferred.put(request.subscription.key(), request);
+        if (request.gap != null) {
+            deferredGaps.add(request);
+        } else {
+            deferred.put(request.subscription.key(), request);
+        }
     }
 
     private void searchDeferred() {
@@ -170,6 +202,65 @@ final class RetainedFeed {
                 waiting.add(retained, request, List.of());
             }
         }
+    }
+
+    private void searchDeferredGaps() {
+        for (int i = 0;
+                i < MAX_DEFERRED_SEARCHES && !deferredGaps.isEmpty() && waiting.pairs() < MAX_WAITING_PAIRS;
+                i++) {
+            RetainedRequest request = deferredGaps.remove();
+            searchGap(request, Objects.requireNonNull(request.gap));
+        }
+    }
+
+    /** Makes candidates of the messages, and of the ends of messages, that a restored subscription may have missed. */
+    private void searchGap(RetainedRequest request, RetainedGap gap) {
+        Watermarks records = gap.bounds.records();
+        Map<RetainedKey, List<Retained>> ended = ends.after(records)
+                .filter(end -> isFor(request.subscription, end.message()) && gap.takes(end.message(), end.version()))
+                .map(RecentChanges.Change::message)
+                .collect(Collectors.groupingBy(Retained::key));
+        ended.forEach((key, old) -> Optional.ofNullable(table.get(key))
+                .or(() -> Optional.ofNullable(table.version(key)).map(old.getFirst()::clearedBy))
+                .ifPresent(last -> waiting.add(
+                        last,
+                        request,
+                        old.stream().filter(Retained::hasGeofence).toList())));
+        Stream<Retained> found = gap.hasEntries() || !changes.isCompleteAfter(records)
+                ? searchAll(request.subscription).stream()
+                : changes.after(records)
+                        .flatMap(change ->
+                                Stream.ofNullable(table.get(change.message().key())));
+        found.filter(each -> isFor(request.subscription, each) && gap.takes(each, each.version()))
+                .forEach(each -> waiting.add(each, request, List.of()));
+    }
+
+    /** Returns whether a message has been cleared or has left its place within the gap of one of these requests. */
+    boolean hasEndsFor(RetainedLookup lookup) {
+        return lookup.requests().stream()
+                .anyMatch(request -> request.gap != null
+                        && ends.after(request.gap.bounds.records()).findAny().isPresent());
+    }
+
+    /** Returns the last offsets of {@code publications} that {@link #endsAt} has reported. */
+    Watermarks publicationEnds() {
+        return publicationEnds.copy();
+    }
+
+    /**
+     * Returns a checkpoint for the records that have been applied, which is supplied as soon as {@link #due} and {@link
+     * #dueForMoves} have returned their candidates. Returns null while searches are deferred.
+     */
+    @Nullable
+    Supplier<Optional<RetainedCheckpoint>> beginCheckpoint(Watermarks records, Watermarks slices) {
+        if (!deferred.isEmpty() || !deferredGaps.isEmpty()) {
+            return null;
+        }
+        entered = entered == null ? Set.copyOf(arrivalCounts.keySet()) : entered;
+        var checkpoint = Optional.of(new RetainedCheckpoint(records, slices, searches, entered));
+        BooleanSupplier isOffered = waiting.whenRemoved();
+        BooleanSupplier isOfferedToMoves = waitingForMoves.whenRemoved();
+        return () -> checkpoint.filter(each -> isOffered.getAsBoolean() && isOfferedToMoves.getAsBoolean());
     }
 
     private void beginGracePeriod(RetainedRequest request, long now) {
@@ -198,6 +289,10 @@ final class RetainedFeed {
      */
     public void changed(Retained retained, @Nullable Retained before) {
         published.advance(retained.position());
+        changes.add(retained, retained.version());
+        if (before != null && before.hasGeofence()) {
+            ends.add(before, retained.version());
+        }
         offerInGracePeriods(retained, before);
     }
 
@@ -206,8 +301,8 @@ final class RetainedFeed {
         String entity = retained.key().entity();
         recentByFilter.forEachMatching(retained.key().topic(), requests -> {
             for (RetainedRequest request : requests) {
-                if (isFor(request.subscription, retained)
-                        || (!replaced.isEmpty() && isFor(request.subscription, replaced.getFirst()))) {
+                if (mayHaveMissed(request, retained, retained.version())
+                        || (!replaced.isEmpty() && mayHaveMissed(request, replaced.getFirst(), retained.version()))) {
                     waiting.add(retained, request, replaced);
                 }
             }
@@ -217,9 +312,19 @@ final class RetainedFeed {
                 .forEach((neighborhood, arrival) -> waiting.add(retained, neighborhood, arrival.asOf(), replaced));
     }
 
-    /** Makes a new message a candidate for the subscribers that have moved while it was being retained. */
-    void changedDuringMoves(Retained retained) {
-        waitingForMoves.add(retained);
+    private boolean mayHaveMissed(RetainedRequest request, Retained message, RetainedVersion version) {
+        return isFor(request.subscription, message) && (request.gap == null || request.gap.takes(message, version));
+    }
+
+    /** Makes a new message or a clearing a candidate for the subscribers that have moved while it was being retained. */
+    void changedDuringMoves(RetainedLog.Update update) {
+        Retained before = update.before();
+        Retained next = update.next();
+        if (next == null && before != null) {
+            waitingForMoves.add(before.clearedBy(update.version()), List.of(before));
+        } else if (next != null) {
+            waitingForMoves.add(next, before != null && before.hasGeofence() ? List.of(before) : List.of());
+        }
     }
 
     /**
@@ -246,8 +351,11 @@ final class RetainedFeed {
     void announceClearing(RetainedKey key, RetainedVersion clear) {
         Retained before = table.get(key);
         // The tombstone of an expired message has that message's version.
-        if (before != null && before.version().compare(clear, key) < 0 && !(recent.isEmpty() && arrivals.isEmpty())) {
-            offerInGracePeriods(before.clearedBy(clear), before);
+        if (before != null && before.version().compare(clear, key) < 0) {
+            ends.add(before, clear);
+            if (!(recent.isEmpty() && arrivals.isEmpty())) {
+                offerInGracePeriods(before.clearedBy(clear), before);
+            }
         }
     }
 
@@ -256,17 +364,13 @@ final class RetainedFeed {
         waiting.remove(key, retained -> true);
     }
 
-    /** Returns whether any message from this partition of {@code publications} has been retained. */
-    boolean hasSeen(int generation, int partition) {
-        return published.covers(generation, partition, 0);
-    }
-
     /**
      * Handles the end of a partition of {@code publications}, which was fetched after the last call of
      * {@link #changed}. A retained message lies beyond that end only after a log truncation. New publications then get
      * the same offsets, so a subscription must not skip these offsets as older than its retained messages.
      */
     void endsAt(SourcePosition end) {
+        publicationEnds.advance(new SourcePosition(end.generation(), end.partition(), end.offset() - 1));
         if (published.covers(end.generation(), end.partition(), end.offset())) {
             published.truncate(end);
             table.stream()
@@ -287,12 +391,20 @@ final class RetainedFeed {
     public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
         Arrival arrival = new Arrival(neighborhood, List.copyOf(entities), searches, now + graceMillis);
         arrivals.add(arrival);
+        if (arrivalCounts.merge(neighborhood, 1, Integer::sum) == 1) {
+            entered = null;
+        }
         for (String entity : entities) {
             arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
             for (Retained retained : table.ofEntity(entity)) {
                 waiting.add(retained, neighborhood, arrival.asOf(), List.of());
             }
         }
+    }
+
+    /** Treats all members of a neighborhood as entities that have just entered it. */
+    void enteredByAll(NeighborhoodId neighborhood, long now) {
+        members.slices(neighborhood, any -> true).forEach(entities -> entered(neighborhood, entities, now));
     }
 
     boolean hasGracePeriodEndingBy(long time) {
@@ -307,6 +419,10 @@ final class RetainedFeed {
         }
         while (!arrivals.isEmpty() && arrivals.element().until() <= now) {
             Arrival ended = arrivals.remove();
+            if (arrivalCounts.computeIfPresent(ended.neighborhood(), (id, count) -> count == 1 ? null : count - 1)
+                    == null) {
+                entered = null;
+            }
             for (String entity : ended.entities()) {
                 arrivalsByEntity.computeIfPresent(entity, (same, ofEntity) -> {
                     ofEntity.computeIfPresent(ended.neighborhood(), (id, last) -> last.until() <= now ? null : last);
@@ -317,7 +433,7 @@ final class RetainedFeed {
     }
 
     public boolean isWaiting() {
-        return !waiting.isEmpty() || !waitingForMoves.isEmpty() || !deferred.isEmpty();
+        return !waiting.isEmpty() || !waitingForMoves.isEmpty() || !deferred.isEmpty() || !deferredGaps.isEmpty();
     }
 
     /**
@@ -328,6 +444,7 @@ final class RetainedFeed {
      */
     public List<RetainedCandidate> due(Predicate<Retained> routed) {
         searchDeferred();
+        searchDeferredGaps();
         return waiting.removeDue(routed).stream()
                 .filter(candidate -> candidate.retained().expiresAt() > wallClock.millis()
                         || !candidate.replaced().isEmpty())

@@ -32,6 +32,19 @@ final class RetainedLog {
         void rewrite(RetainedKey key, RetainedVersion version, @Nullable Retained message);
     }
 
+    /**
+     * The change that a record has made to the table.
+     *
+     * @param before null if the key had no message
+     * @param next null if the message has been cleared
+     */
+    record Update(@Nullable Retained before, @Nullable Retained next, RetainedVersion version) {
+        /** Returns whether a move can find either message. */
+        boolean hasPlace() {
+            return (before != null && before.hasPlace()) || (next != null && next.hasPlace());
+        }
+    }
+
     /** @param dueAt when the version is to be written, in milliseconds of the monotonic clock */
     private record Rewrite(RetainedVersion version, long dueAt) {}
 
@@ -51,8 +64,8 @@ final class RetainedLog {
         this.ignored = ignored;
     }
 
-    /** Applies a record to the table, and notifies the feed. Returns the message that the record newly retains. */
-    Optional<Retained> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
+    /** Applies a record to the table, and notifies the feed. Returns the change, if subscribers are to know it. */
+    Optional<Update> apply(ConsumerRecord<byte[], byte[]> record, RetainedFeed feed) {
         return apply(record, feed, message -> false);
     }
 
@@ -64,17 +77,20 @@ final class RetainedLog {
         var _ = apply(record, feed, backlog::takes);
     }
 
-    private Optional<Retained> apply(
+    private Optional<Update> apply(
             ConsumerRecord<byte[], byte[]> record, RetainedFeed feed, Predicate<Retained> isSkipped) {
         try {
             RetainedKey key = RetainedKey.parse(record.key());
+            Retained before = table.get(key);
             Change change = apply(key, record, feed, isSkipped);
             if (change == Change.OLDER) {
                 outOfOrder.put(key, new Rewrite(Objects.requireNonNull(table.version(key)), Long.MIN_VALUE));
             } else {
                 outOfOrder.remove(key);
             }
-            return change == Change.APPLIED ? Optional.ofNullable(table.get(key)) : Optional.empty();
+            boolean isNews = change == Change.APPLIED && record.headers().lastHeader(RetainedWriter.REPLACED) == null;
+            return Optional.ofNullable(isNews ? table.version(key) : null)
+                    .map(version -> new Update(before, table.get(key), version));
         } catch (UndecodableException e) {
             ignored.accept("undecodable");
             LOG.warn(

@@ -1,9 +1,11 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,10 +70,9 @@ final class RetainedLookups {
         /**
          * The followed neighborhoods may differ from those that are needed.
          *
-         * @param neededSince when the first message was retained, if that has just happened; otherwise
-         *     {@link Long#MAX_VALUE}
+         * @param isFirst whether the first message has just been retained
          */
-        record Outdated(long neededSince) implements MembersState {}
+        record Outdated(boolean isFirst) implements MembersState {}
 
         /** The needed neighborhoods are followed, apart from those of new lookups. */
         record Current() implements MembersState {}
@@ -82,9 +83,9 @@ final class RetainedLookups {
          *
          * @param lookups the number of lookups at the head of {@link RetainedLookups#needMembers} that wait for this
          * @param added the neighborhoods that were not followed before
-         * @param neededSince as in {@link Outdated}
+         * @param isFirst as in {@link Outdated}
          */
-        record Loading(int lookups, Set<NeighborhoodId> added, Map<TopicPartition, Long> ends, long neededSince)
+        record Loading(int lookups, Set<NeighborhoodId> added, Map<TopicPartition, Long> ends, boolean isFirst)
                 implements MembersState {}
     }
 
@@ -112,7 +113,10 @@ final class RetainedLookups {
     private CompletableFuture<Void> graceEnd = CompletableFuture.completedFuture(null);
     private Set<NeighborhoodId> subscribed = Set.of();
     private RetainedState retained = new RetainedState.Idle();
-    private MembersState members = new MembersState.Outdated(Long.MAX_VALUE);
+    private MembersState members = new MembersState.Outdated(/* isFirst= */ false);
+
+    /** Whether a waiting lookup may have missed a clearing, so that it needs members even if nothing is retained. */
+    private boolean awaitsEnds;
 
     RetainedLookups(Source source, RetainedTable table, RetainedFeed feed, InstantSource clock, long graceMillis) {
         this.source = source;
@@ -145,7 +149,7 @@ final class RetainedLookups {
     boolean isWaiting() {
         return retained instanceof RetainedState.AwaitingEnd
                 || members instanceof MembersState.Loading
-                || (!needMembers.isEmpty() && !table.isEmpty());
+                || (!needMembers.isEmpty() && needsMembers());
     }
 
     /**
@@ -164,6 +168,9 @@ final class RetainedLookups {
         }
         if (retained instanceof RetainedState.AwaitingEnd awaiting && source.hasReached(awaiting.ends())) {
             retained = new RetainedState.Idle();
+            var read = new Watermarks();
+            awaiting.ends().forEach((at, end) -> read.advance(RetainedCheckpoint.recordAt(at.partition(), end - 1)));
+            awaiting.lookups().forEach(lookup -> lookup.requests().forEach(request -> request.searchedRecords = read));
             awaiting.lookups().forEach(lookup -> searchOrAwaitMembers(lookup, routed));
         }
         if (!(members instanceof MembersState.Loading)) {
@@ -171,6 +178,10 @@ final class RetainedLookups {
         }
         if (members instanceof MembersState.Loading loading && source.hasReached(loading.ends())) {
             members = new MembersState.Current();
+            if (loading.isFirst()) {
+                // Any member may have entered after that message was routed, when no members were followed yet.
+                loading.added().forEach(each -> feed.enteredByAll(each, clock.millis()));
+            }
             for (int i = 0; i < loading.lookups(); i++) {
                 feed.search(needMembers.remove().lookup(), routed, clock.millis());
             }
@@ -198,21 +209,43 @@ final class RetainedLookups {
         if (lookup.requests().stream()
                 .allMatch(request ->
                         table.matching(request.subscription.topicFilter(), 1).isEmpty())) {
-            lookup.result().complete(RetainedLookup.Snapshot.EMPTY);
+            Map<RetainedRequest, List<Retained>> none = new HashMap<>();
+            for (RetainedRequest request : lookup.requests()) {
+                request.publicationEnds = feed.publicationEnds();
+                none.put(request, List.of());
+            }
+            lookup.result().complete(new RetainedLookup.Snapshot(none, new Watermarks()));
         }
+        awaitsEnds |= feed.hasEndsFor(lookup);
+    }
+
+    /** Returns whether no lookup waits for members that may find one of the records applied so far. */
+    boolean hasSearchedAll() {
+        return needMembers.isEmpty() || !needsMembers();
+    }
+
+    /** Returns whether the entries in the slices that have been applied so far have become candidates. */
+    boolean followsEntries() {
+        return members instanceof MembersState.Current
+                || (members instanceof MembersState.Loading loading && !loading.isFirst());
+    }
+
+    private boolean needsMembers() {
+        return !table.isEmpty() || awaitsEnds;
     }
 
     private void chooseMembers() throws InterruptedException {
-        if (table.isEmpty()) {
+        awaitsEnds &= !needMembers.isEmpty();
+        if (!needsMembers()) {
             stopFollowing();
             return;
         }
         Set<NeighborhoodId> updated = update.getAndSet(null);
         subscribed = Objects.requireNonNullElse(updated, subscribed);
         if (members instanceof MembersState.Unused) {
-            members = new MembersState.Outdated(table.oldestAppendTime());
+            members = new MembersState.Outdated(/* isFirst= */ true);
         } else if (updated != null && members instanceof MembersState.Current) {
-            members = new MembersState.Outdated(Long.MAX_VALUE);
+            members = new MembersState.Outdated(/* isFirst= */ false);
         }
         if (members instanceof MembersState.Outdated || !needMembers.isEmpty()) {
             members = followNeeded();
@@ -222,9 +255,9 @@ final class RetainedLookups {
     private MembersState followNeeded() throws InterruptedException {
         Set<NeighborhoodId> needed = new HashSet<>();
         needMembers.forEach(each -> each.lookup().neighborhoods().forEach(needed::add));
-        long neededSince = Long.MAX_VALUE;
+        boolean isFirst = false;
         if (members instanceof MembersState.Outdated outdated) {
-            neededSince = outdated.neededSince();
+            isFirst = outdated.isFirst();
             needed.addAll(subscribed);
             needed.addAll(feed.neighborhoods());
             needed.removeIf(neighborhood -> !neighborhood.hasMembers());
@@ -238,7 +271,7 @@ final class RetainedLookups {
         if (added.isEmpty() && needMembers.isEmpty()) {
             return new MembersState.Current();
         }
-        var loading = new MembersState.Loading(needMembers.size(), added, source.allEnds(), neededSince);
+        var loading = new MembersState.Loading(needMembers.size(), added, source.allEnds(), isFirst);
         followed.addAll(added);
         return loading;
     }
@@ -247,18 +280,11 @@ final class RetainedLookups {
      * Handles entities that the slice at this offset has added to a neighborhood. A slice that was written before the
      * reader began to follow the neighborhood is ignored, however late it is read. A resumed session may have received
      * the retained messages of these entities from its previous edge, or may be about to search for them.
-     *
-     * <p>The exception is a slice that was written after the first message was retained, and before the reader had read
-     * that message and begun to follow members. Nothing else would send the message to the existing subscriptions.
-     *
-     * @param writtenAt the timestamp of the slice's record
      */
-    void entered(
-            NeighborhoodId neighborhood, Set<String> entities, TopicPartition partition, long offset, long writtenAt) {
+    void entered(NeighborhoodId neighborhood, Set<String> entities, TopicPartition partition, long offset) {
         boolean isInitial = members instanceof MembersState.Loading loading
                 && loading.added().contains(neighborhood)
-                && offset < loading.ends().getOrDefault(partition, 0L)
-                && writtenAt < loading.neededSince();
+                && offset < loading.ends().getOrDefault(partition, 0L);
         if (!isInitial) {
             feed.entered(neighborhood, entities, clock.millis());
         }

@@ -124,11 +124,19 @@ public abstract class RetainedMessage {
     final boolean mayBeIn(@Nullable Geofence ofSubscription) {
         Location at = location;
         if (at != null && ofSubscription instanceof Area area) {
-            return area.isCheap()
-                    ? area.covers(at)
-                    : area.boxes().stream().anyMatch(box -> box.covers(at.lon(), at.lat()));
+            return mayCover(area, at);
         }
         return ofSubscription == null || at != null;
+    }
+
+    /** Returns false if the message's geofence certainly does not cover a subscriber, as {@link #mayBeIn} does. */
+    final boolean mayReach(@Nullable Location subscriber) {
+        Area area = parsedGeofence();
+        return !hasGeofence() || (subscriber != null && (area == null || mayCover(area, subscriber)));
+    }
+
+    private static boolean mayCover(Area area, Location at) {
+        return area.isCheap() ? area.covers(at) : area.boxes().stream().anyMatch(box -> box.covers(at.lon(), at.lat()));
     }
 
     /** Returns the length of the message's geofence text, as a measure of the work that {@link #message} causes. */

@@ -234,6 +234,12 @@ public final class RetainedMoves implements MoveListener {
         queues.remove(client);
     }
 
+    /** Returns whether a restored session would lack the messages of one of the client's moves. */
+    boolean hasUnsearchedMoves(String client) {
+        MoveQueue queue = queues.get(client);
+        return queue != null && queue.hasUnsearchedMoves();
+    }
+
     private Move.Place placeOf(Subscription subscription, @Nullable Location location) {
         if (subscription.constraint().geofence() instanceof Geofence.Around around) {
             return new Move.Place(location, location == null ? null : around.at(location));
@@ -262,7 +268,7 @@ public final class RetainedMoves implements MoveListener {
 
     private void search(String client, MoveQueue queue, List<Pending> moves, CpuQuotas.Quota quota) {
         Optional<List<Found>> found = tryFind(moves, MAX_LOOP_MESSAGES / Math.max(1, moves.size()), MAX_LOOP_STEPS);
-        found.ifPresent(all -> all.forEach(each -> queue.waitFor(send(each))));
+        found.ifPresent(all -> all.forEach(each -> queue.waitFor(send(each, queue))));
         quota.stop();
         if (found.isEmpty()) {
             new LongSearch(client, queue, moves, quota).start();
@@ -313,7 +319,7 @@ public final class RetainedMoves implements MoveListener {
      * Sends the found messages, except those that the subscription has been given since its move. After jitter it also
      * does not get those that it has been given before, unless such a copy may have been dropped.
      */
-    private CompletableFuture<Void> send(Found found) {
+    private CompletableFuture<Void> send(Found found, MoveQueue queue) {
         String client = found.move().subscription().client();
         boolean isJitter = found.trail().isJitter() && !senders.hasDroppedRecently(client);
         long since = found.trail().copies();
@@ -325,7 +331,8 @@ public final class RetainedMoves implements MoveListener {
                                 .atLeast(subscription, message.key(), message.position())
                                 .filter(given -> given.number() > since
                                         || (isJitter && clients.of(client).isCurrent(given.connection())))
-                                .isEmpty());
+                                .isEmpty(),
+                queue::waitForSending);
     }
 
     /** A search that is too long for the edge loop. The client's queue waits for each of its steps. */
@@ -378,7 +385,7 @@ public final class RetainedMoves implements MoveListener {
         }
 
         private void sendNext(Iterator<Found> rest) {
-            queue.waitFor(quota.charge(() -> send(rest.next())));
+            queue.waitFor(quota.charge(() -> send(rest.next(), queue)));
             sendInTurn(rest);
         }
     }

@@ -42,7 +42,7 @@ public final class RetainedPublications implements RetainedSource {
     private final RetainedSenders senders;
     private final RetainedDeliveries deliveries;
     private final LiveVersions versions;
-    private final RetainedMoves moves;
+    private final RetainedRecovery recovery;
     private final RetainedCatalog catalog;
 
     /**
@@ -81,7 +81,11 @@ public final class RetainedPublications implements RetainedSource {
         this.versions = new LiveVersions(table.places(), clients, senders, Routed::position, MONOTONIC);
         this.deliveries = new RetainedDeliveries(
                 subscriptions, table, outboxes, senders, versions, loop, MONOTONIC, reader::submit);
-        this.moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, versions);
+        var moves = RetainedMoves.start(lifecycle, table.places(), subscriptions, clients, senders, versions);
+        this.recovery = new RetainedRecovery(
+                subscriptions, clients, outboxes, deliveries, moves, MONOTONIC, RetainedReader.graceMillis(config));
+        loop.every(EdgeLoop.TICK, recovery::searchRestored);
+        loop.every(EdgeLoop.SWEEP, recovery::sweep);
         loop.every(EdgeLoop.SWEEP, deliveries::sweep);
         loop.every(EdgeLoop.SWEEP, () -> reader.follow(interests.neighborhoods()));
         metrics.gauge("hereabouts.edge.retained", table::size);
@@ -104,12 +108,16 @@ public final class RetainedPublications implements RetainedSource {
      * @param dispatched returns the position up to which the edge has dispatched its deliveries; called on that thread
      */
     public void start(Supplier<LogPosition> dispatched) {
-        reader.start(new RoutingWatermark(config, admin, dispatched, generations.get()), deliveries, versions);
+        reader.start(
+                new RoutingWatermark(config, admin, dispatched, generations.get()),
+                deliveries,
+                versions,
+                recovery::reached);
     }
 
     @Override
     public CompletableFuture<Matches> lookUp(List<Subscription> granted) {
-        return deliveries.lookUp(granted);
+        return recovery.lookUp(granted);
     }
 
     @Override
@@ -122,11 +130,11 @@ public final class RetainedPublications implements RetainedSource {
     }
 
     public List<DeliveryInterceptor> interceptors() {
-        return List.of(deliveries, versions);
+        return List.of(deliveries, versions, recovery);
     }
 
     @Override
     public MoveListener moves() {
-        return moves;
+        return recovery;
     }
 }

@@ -85,6 +85,7 @@ final class RetainedReader {
     private final RetainedLog log;
     private final RetainedFeed feed;
     private final RetainedLookups lookups;
+    private final RetainedCheckpoints checkpoints;
     private final List<TopicPartition> partitions;
     private long candidatesAt;
 
@@ -115,14 +116,20 @@ final class RetainedReader {
         this.generations = generations;
         this.members = new MembershipCache(reader, config.topics(), generations, RECENT_SLICE_BYTES);
         this.log = new RetainedLog(table, metrics::ignored);
-        long graceMillis = config.edgeSettings()
+        long graceMillis = graceMillis(config);
+        this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
+        this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);
+        this.checkpoints = new RetainedCheckpoints(feed, lookups);
+        this.partitions = reader.partitionsOf(config.topics().retained());
+    }
+
+    /** Returns the longest expected delay between a publication and its record in the Kafka topic {@code retained}. */
+    static long graceMillis(EdgeConfig config) {
+        return config.edgeSettings()
                 .publishTimeout()
                 .multipliedBy(2)
                 .plus(GRACE)
                 .toMillis();
-        this.feed = new RetainedFeed(table, members, graceMillis, loop.clock());
-        this.lookups = new RetainedLookups(new Kafka(), table, feed, MONOTONIC, graceMillis);
-        this.partitions = reader.partitionsOf(config.topics().retained());
     }
 
     /**
@@ -149,7 +156,10 @@ final class RetainedReader {
         // because the table could otherwise hold the most that each partition has ever held, all at the same time.
         try (TopicReader loader = TopicReader.withoutWaiting(config.kafka(), config.clientId("retained-load"))) {
             for (TopicPartition partition : loaded.partitions) {
-                loader.assign(List.of(partition)).readToEnd(record -> loaded.log.load(record, loaded.feed, backlog));
+                loader.assign(List.of(partition)).readToEnd(record -> {
+                    loaded.log.load(record, loaded.feed, backlog);
+                    loaded.checkpoints.readRecord(record);
+                });
                 reader.seek(partition, loader.position(partition));
             }
         }
@@ -161,9 +171,15 @@ final class RetainedReader {
      *
      * @param deliveries receives the candidates that are ready to be sent; called on the edge loop
      * @param versions likewise receives the candidates for subscribers that have moved
+     * @param reached receives each checkpoint, on the edge loop
      */
-    void start(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions) {
-        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, versions)));
+    void start(
+            RoutingWatermark watermark,
+            RetainedDeliveries deliveries,
+            LiveVersions versions,
+            Consumer<RetainedCheckpoint> reached) {
+        Consumer<RetainedCheckpoint> onLoop = checkpoint -> loop.execute(() -> reached.accept(checkpoint));
+        lifecycle.followAfterStart(new TopicFollower(reader, () -> poll(watermark, deliveries, versions, onLoop)));
     }
 
     /**
@@ -201,7 +217,11 @@ final class RetainedReader {
      * Runs one iteration of the reader's loop. {@link #submit} can abort any call of the Kafka consumer with a wake-up,
      * so each step must leave a state from which the next iteration can continue.
      */
-    private void poll(RoutingWatermark watermark, RetainedDeliveries deliveries, LiveVersions versions)
+    private void poll(
+            RoutingWatermark watermark,
+            RetainedDeliveries deliveries,
+            LiveVersions versions,
+            Consumer<RetainedCheckpoint> reached)
             throws InterruptedException {
         Predicate<Retained> routed = retained ->
                 watermark.isReached(retained.position(), retained.key().entity()) || feed.isTruncated(retained);
@@ -211,6 +231,8 @@ final class RetainedReader {
             reader.stopLongPolling();
         }
         members.followGenerations();
+        // A SUBSCRIBE stores its session at once, with a checkpoint that should include the records of its search.
+        checkpoints.advance(reached);
         lookups.advance(routed);
         long now = MONOTONIC.millis();
         if (feed.isWaiting() && now >= candidatesAt) {
@@ -221,25 +243,23 @@ final class RetainedReader {
                 watermark.endsAt(end);
             }
             inBatches(feed.due(routed), loop, deliveries::deliver);
-            inBatches(
-                    feed.dueForMoves(routed), loop, due -> due.forEach(each -> versions.sendIfMissed(each.retained())));
+            inBatches(feed.dueForMoves(routed), loop, due -> due.forEach(versions::sendIfMissed));
         }
+        checkpoints.advance(reached);
         nextRecords().forEach(record -> apply(record, deliveries, versions));
         log.rewrite(writer::rewrite, MONOTONIC.millis());
     }
 
     /**
-     * Fetches the ends of the partitions of {@code publications} from which messages were retained, to recognize the
-     * offsets that a log truncation has removed. A partition without a leader is omitted.
+     * Fetches the ends of the partitions of {@code publications}. They show the offsets that a log truncation has
+     * removed, and the publications that a new subscription gets live. A partition without a leader is omitted.
      */
     private List<SourcePosition> publicationEnds() throws InterruptedException {
         Generation generation = generations.get().published();
         String topic = config.topics().at(generation).publications();
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
         for (int partition = 0; partition < generation.partitions(); partition++) {
-            if (feed.hasSeen(generation.number(), partition)) {
-                latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
-            }
+            latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
         List<SourcePosition> positions = new ArrayList<>();
         var ends = admin.listOffsets(latest, new ListOffsetsOptions().timeoutMs(TRUNCATION_CHECK_MILLIS));
@@ -272,18 +292,19 @@ final class RetainedReader {
     private void apply(ConsumerRecord<byte[], byte[]> record, RetainedDeliveries deliveries, LiveVersions versions) {
         if (record.topic().equals(config.topics().retained())) {
             log.apply(record, feed)
-                    .filter(retained -> retained.hasPlace() && versions.hasRecentMove())
+                    .filter(update -> update.hasPlace() && versions.hasRecentMove())
                     .ifPresent(feed::changedDuringMoves);
+            checkpoints.readRecord(record);
             return;
         }
+        members.positionOf(record).ifPresent(checkpoints::readSlice);
         members.apply(record).ifPresent(change -> {
             if (!change.left().isEmpty()) {
                 loop.execute(() -> deliveries.left(change.neighborhood(), change.left()));
             }
             if (!change.entered().isEmpty()) {
                 var partition = new TopicPartition(record.topic(), record.partition());
-                lookups.entered(
-                        change.neighborhood(), change.entered(), partition, record.offset(), record.timestamp());
+                lookups.entered(change.neighborhood(), change.entered(), partition, record.offset());
             }
         });
     }

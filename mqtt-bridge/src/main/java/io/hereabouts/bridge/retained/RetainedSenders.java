@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +114,14 @@ public final class RetainedSenders {
      *     of their positions
      */
     public RetainedSource.Matches create(Function<Subscription, List<? extends RetainedMessage>> matches) {
-        return new Sender(matches, notGivenFromNow(), /* foundAt= */ null);
+        return create(matches, (subscription, retained) -> true);
+    }
+
+    /** @param isCurrent tests a message at the moment when it would be queued */
+    RetainedSource.Matches create(
+            Function<Subscription, List<? extends RetainedMessage>> matches,
+            BiPredicate<Subscription, RetainedMessage> isCurrent) {
+        return new Sender(matches, notGivenFromNow().and(isCurrent), /* foundAt= */ null);
     }
 
     /** Returns a test that fails for the messages which a move sends while a snapshot waits. */
@@ -130,12 +137,17 @@ public final class RetainedSenders {
      *
      * @param found messages that match the topic filter at the move's destination, in the order of their positions
      * @param isMissing tests a message at the moment when it would be queued
-     * @return completes on the edge loop when all messages are queued; never if the session ends first
+     * @param sending receives a future that completes when all messages are queued; never if the session ends first
+     * @return completes on the edge loop when the messages are queued or have a placeholder
      */
     CompletableFuture<Void> sendFound(
-            Move move, List<RetainedMessage> found, BiPredicate<Subscription, RetainedMessage> isMissing) {
+            Move move,
+            List<RetainedMessage> found,
+            BiPredicate<Subscription, RetainedMessage> isMissing,
+            Consumer<CompletableFuture<Void>> sending) {
         if (!move.subscription().neighborhood().hasMembers()) {
-            return send(move, found, isMissing);
+            sending.accept(send(move, found, isMissing));
+            return CompletableFuture.completedFuture(null);
         }
         return search.find(
                         move.subscription(),
@@ -144,7 +156,7 @@ public final class RetainedSenders {
                         ofMembers.stream().map(RetainedMessage::key).collect(Collectors.toSet()))
                 .thenApply(keys ->
                         found.stream().filter(each -> keys.contains(each.key())).toList())
-                .thenComposeAsync(ofMembers -> send(move, ofMembers, isMissing), loop);
+                .thenAcceptAsync(ofMembers -> sending.accept(send(move, ofMembers, isMissing)), loop);
     }
 
     private CompletableFuture<Void> send(
@@ -172,12 +184,14 @@ public final class RetainedSenders {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Offers a message to the matching subscriptions that have one of these handles, and pass the test. */
-    void offerToMatching(RetainedMessage retained, Set<Long> handles, Predicate<Subscription> test) {
-        Message message = retained.message();
+    /** Returns the subscriptions with one of these handles that may match a message. */
+    List<Subscription> candidates(Message message, Set<Long> handles) {
         List<Subscription> candidates = new ArrayList<>();
         handles.forEach(handle -> fanOut.forEachCandidate(handle, message, candidates::add));
-        candidates.stream().filter(test).forEach(each -> offer(each, retained, message));
+        return candidates;
+    }
+
+    void flush() {
         outboxes.flush();
     }
 

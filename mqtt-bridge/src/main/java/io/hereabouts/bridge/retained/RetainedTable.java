@@ -152,14 +152,6 @@ final class RetainedTable {
         return all.get(key);
     }
 
-    /** Returns when Kafka appended the oldest message, or {@link Long#MAX_VALUE} if no message is retained. */
-    long oldestAppendTime() {
-        return all.values().stream()
-                .mapToLong(each -> each.ref().appendedAt())
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
     /** Returns whether no message is retained. Thread-safe. */
     public boolean isEmpty() {
         return all.isEmpty();

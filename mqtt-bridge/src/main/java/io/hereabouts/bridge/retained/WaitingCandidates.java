@@ -1,5 +1,6 @@
 package io.hereabouts.bridge.retained;
 
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -45,11 +47,14 @@ final class WaitingCandidates {
      */
     private final Map<Source, NavigableSet<Retained>> firstBySource = new HashMap<>();
 
+    /** The highest positions of the candidates since no candidate was waiting. */
+    private Watermarks highest = new Watermarks();
+
     private long pairs;
 
     /** Adds a candidate that names no recipients. */
-    void add(Retained retained) {
-        candidate(retained);
+    void add(Retained retained, Collection<Retained> replaced) {
+        candidate(retained).replaced().addAll(replaced);
     }
 
     /**
@@ -86,6 +91,8 @@ final class WaitingCandidates {
     }
 
     private RetainedCandidate candidate(Retained retained) {
+        highest = byKey.isEmpty() ? new Watermarks() : highest;
+        highest.advance(retained.position());
         Deque<RetainedCandidate> ofKey = byKey.computeIfAbsent(retained.key(), key -> new ArrayDeque<>(MAX_PER_KEY));
         RetainedCandidate last = ofKey.peekLast();
         if (last == null) {
@@ -152,6 +159,14 @@ final class WaitingCandidates {
         SourcePosition position = retained.position();
         return firstBySource.computeIfAbsent(
                 new Source(position.generation(), position.partition()), source -> new TreeSet<>(BY_OFFSET));
+    }
+
+    /** Returns a test of whether all candidates that are waiting now have been removed. */
+    BooleanSupplier whenRemoved() {
+        Watermarks upTo = byKey.isEmpty() ? new Watermarks() : highest.copy();
+        return () -> firstBySource.values().stream()
+                .noneMatch(sorted ->
+                        !sorted.isEmpty() && upTo.covers(sorted.first().position()));
     }
 
     boolean isEmpty() {

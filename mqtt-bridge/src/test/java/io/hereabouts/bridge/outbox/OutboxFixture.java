@@ -114,7 +114,8 @@ public final class OutboxFixture {
     /** Encodes the client's outbox as a commit of its session would. */
     public StoredOutbox store(String client) {
         Outbox outbox = Objects.requireNonNull(outboxes.of(client));
-        return StoredOutbox.of(outbox, new LogPosition(EDGE, 0, new Watermarks()), outbox.isLagging(), false, log);
+        return StoredOutbox.of(
+                outbox, new LogPosition(EDGE, 0, new Watermarks()), outbox.isLagging(), false, log, null);
     }
 
     /** Replaces the client's outbox by a stored one that has caught up, as after a crash with a later checkpoint. */

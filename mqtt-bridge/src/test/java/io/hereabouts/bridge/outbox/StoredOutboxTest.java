@@ -196,7 +196,7 @@ class StoredOutboxTest {
     }
 
     private StoredOutbox store(Outbox which, boolean lagging) {
-        return StoredOutbox.of(which, at(offered), lagging, false, edge.log);
+        return StoredOutbox.of(which, at(offered), lagging, false, edge.log, null);
     }
 
     private static LogPosition at(long offset) {

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
@@ -97,6 +98,10 @@ class RetainedDeliveriesTest {
         lookup.result().complete(new RetainedLookup.Snapshot(Map.of(request, snapshot), published));
     }
 
+    private CompletableFuture<RetainedSource.Matches> lookUp(List<Subscription> granted) {
+        return deliveries.lookUp(granted, (request, isComplete) -> {});
+    }
+
     private void runLoop() {
         while (!loop.isEmpty()) {
             loop.remove().run();
@@ -104,7 +109,7 @@ class RetainedDeliveriesTest {
     }
 
     private RetainedSource.Matches serve(Subscription subscription) {
-        var matches = deliveries.lookUp(List.of(subscription));
+        var matches = lookUp(List.of(subscription));
         runLoop();
         subscriptions.put(subscription);
         matches.join().served(subscription);
@@ -502,7 +507,7 @@ class RetainedDeliveriesTest {
         Subscription subscription = subscribe(subscription("s", HERE, 1, 0));
         snapshot = List.of(retained);
 
-        var matches = deliveries.lookUp(List.of(subscription));
+        var matches = lookUp(List.of(subscription));
         live(11, HERE);
         runLoop();
         matches.join().served(subscription);

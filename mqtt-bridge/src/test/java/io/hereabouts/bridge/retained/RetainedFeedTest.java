@@ -9,6 +9,7 @@ import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,11 @@ class RetainedFeedTest {
                 @Override
                 public boolean contains(NeighborhoodId neighborhood, String entity) {
                     return of(neighborhood).contains(entity);
+                }
+
+                @Override
+                public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
+                    return List.of(of(neighborhood));
                 }
 
                 @Override

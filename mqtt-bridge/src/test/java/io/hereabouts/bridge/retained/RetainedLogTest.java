@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -45,6 +46,11 @@ class RetainedLogTest {
         @Override
         public boolean contains(NeighborhoodId neighborhood, String entity) {
             return false;
+        }
+
+        @Override
+        public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
+            return List.of();
         }
 
         @Override

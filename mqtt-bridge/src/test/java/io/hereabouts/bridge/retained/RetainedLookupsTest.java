@@ -10,6 +10,7 @@ import io.hereabouts.model.topic.ShareName;
 import io.hereabouts.model.topic.SubscribedFilter;
 import io.hereabouts.model.topic.TopicFilter;
 import io.hereabouts.schemas.kafka.RetainedKey;
+import io.hereabouts.schemas.kafka.SourcePosition;
 import io.hereabouts.schemas.subscription.Constraint;
 import io.hereabouts.schemas.subscription.Subscription;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,11 @@ class RetainedLookupsTest {
         @Override
         public boolean contains(NeighborhoodId neighborhood, String entity) {
             return of(neighborhood).contains(entity);
+        }
+
+        @Override
+        public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
+            return List.of(of(neighborhood));
         }
 
         @Override
@@ -266,7 +273,6 @@ class RetainedLookupsTest {
         resolve(NORTH, "bus");
         retain("bus");
         retain("car");
-        now = RetainedRecord.APPENDED_AT + 1;
         resolve(NORTH, "car");
 
         retained.read();
@@ -274,7 +280,9 @@ class RetainedLookupsTest {
         read(filters);
         read(filters);
 
-        assertThat(sentOnEntry()).containsExactly("car");
+        assertThat(sentOnEntry())
+                .as("the edge loop skips what has arrived live")
+                .containsExactly("bus", "car");
     }
 
     @Test
@@ -333,11 +341,10 @@ class RetainedLookupsTest {
 
     /** Appends a slice that adds an entity to a neighborhood. */
     private void resolve(NeighborhoodId neighborhood, String entity) {
-        long writtenAt = now;
         filters.unread.add(() -> {
             source.read.computeIfAbsent(neighborhood, first -> new HashSet<>()).add(entity);
             if (source.followed.contains(neighborhood)) {
-                lookups.entered(neighborhood, Set.of(entity), FILTERS, filters.position, writtenAt);
+                lookups.entered(neighborhood, Set.of(entity), FILTERS, filters.position);
             }
         });
     }

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Compares two edges with the {@link ReferenceBroker}. Clients subscribe, move and roam, entities enter and leave a
  * neighborhood, and messages are replaced, are cleared and expire. Meanwhile edges crash, routers fail over, and Kafka
- * stalls. The races that remain are in {@link Client#hasMetKnownRace} and {@link Client#mayArriveLate}. The properties {@code hereabouts.retained.first} and {@code hereabouts.retained.seeds} select the seeds.
+ * stalls. The properties {@code hereabouts.retained.first} and {@code hereabouts.retained.seeds} select the seeds.
  */
 class RetainedSimulationTest {
     private static final List<String> ENTITIES = List.of("e0", "e1", "e2");
@@ -91,13 +91,11 @@ class RetainedSimulationTest {
     private final Map<EdgeId, LogPosition> checkpoints = new HashMap<>();
     private final List<Client> clients = new ArrayList<>();
 
-    /** The entities that have entered the neighborhood since the last check. */
-    private final Set<String> entered = new HashSet<>();
-
     /** The entities that have left the neighborhood since the last check. */
     private final Set<String> left = new HashSet<>();
 
-    private boolean isCrowded;
+    /** The client that has subscribed or moved last, and therefore has most to lose when it roams. */
+    private @Nullable Client lastActive;
 
     /** When Kafka last stalled for longer than a grace period. */
     private long stalledAt;
@@ -124,9 +122,7 @@ class RetainedSimulationTest {
             settle();
             cluster.trace("settled");
             clients.forEach(Client::assertUpToDate);
-            entered.clear();
             left.clear();
-            edges.forEach(each -> each.retained.hasSkippedEntryWhileEmpty = false);
             edges.forEach(this::checkpoint);
         }
         assertThatNewSubscribersAgreeWithTheReference();
@@ -134,7 +130,6 @@ class RetainedSimulationTest {
 
     /** Retains so many messages of another topic name at one end of the road that a search there leaves the loop. */
     private void crowdOnePlace() {
-        isCrowded = true;
         Publication other = Publication.newBuilder(RetainedRecord.publication("other", "x", null))
                 .setLocation(new LonLat(10.0, 0.0, 0f, false, null))
                 .setGeofence("AROUND (300)")
@@ -185,6 +180,8 @@ class RetainedSimulationTest {
         switch (cluster.random.nextInt(8)) {
             case 0 -> crash(cluster.pick(edges));
             case 1, 2 -> cluster.pick(cluster.partitions).failOver();
+            case 3, 4 ->
+                Objects.requireNonNullElse(lastActive, clients.getLast()).roam();
             default -> cluster.pick(clients).roam();
         }
     }
@@ -277,11 +274,10 @@ class RetainedSimulationTest {
         Set<String> members = new TreeSet<>(slices.getLast().members());
         if (!members.remove(entity)) {
             members.add(entity);
-            entered.add(entity);
         } else {
             left.add(entity);
         }
-        slices.add(new SimulatedCluster.Slice(members, cluster.now));
+        slices.add(new SimulatedCluster.Slice(members));
         cluster.trace("slice " + members + " for " + entity);
     }
 
@@ -378,20 +374,12 @@ class RetainedSimulationTest {
         private @Nullable Location location;
         private boolean isSubscribing;
         private long resubscribedAt;
-        private CompletableFuture<Void> snapshotSent = CompletableFuture.completedFuture(null);
-        private boolean hasMovedDuringSnapshot;
 
         /** Whether the session has been restored since the last check. Messages may then be repeated. */
         private boolean isRestored;
 
         /** Whether a SUBSCRIBE has taken so long that the edge may have stopped waiting for Kafka. */
         private boolean hasStalled;
-
-        /** Whether the client has subscribed or moved since the last check. */
-        private boolean hasChanged;
-
-        /** The number of publications when the session was last restored although it {@link #hasChanged}. */
-        private int publishedAtHastyRestore;
 
         Client(Kind kind, SimulatedRun edge) {
             this(kind, cluster.pick(kind.filters), edge);
@@ -470,7 +458,7 @@ class RetainedSimulationTest {
                     whileAt(
                             current,
                             () -> EdgeLoop.watch(at.retained
-                                    .deliveries
+                                    .recovery
                                     .lookUp(List.of(subscription))
                                     .thenAccept(matches -> whileAt(current, () -> {
                                                 hasStalled |= cluster.now - begunAt >= 3_000;
@@ -481,7 +469,7 @@ class RetainedSimulationTest {
 
         private void begin(RetainedSource.Matches matches, List<Version> acknowledged) {
             isSubscribing = false;
-            hasChanged = true;
+            lastActive = this;
             resubscribedAt = isSubscribed() ? cluster.now : resubscribedAt;
             if (kind == Kind.PLAIN) {
                 acknowledged.stream().filter(each -> matches(each, location)).forEach(owedBySubscribe::add);
@@ -490,7 +478,7 @@ class RetainedSimulationTest {
             cluster.trace(id + " begins");
             matches.served(subscription);
             store();
-            snapshotSent = matches.send();
+            var _ = matches.send();
         }
 
         void move() {
@@ -501,10 +489,9 @@ class RetainedSimulationTest {
 
         private void reportLocation(Location to) {
             location = to;
-            hasChanged = true;
+            lastActive = this;
             visited.add(to);
             receivedHere.clear();
-            hasMovedDuringSnapshot |= !snapshotSent.isDone();
             cluster.trace(id + " moves to " + to);
             if (isSubscribed()) {
                 reference.acknowledged().stream()
@@ -523,7 +510,7 @@ class RetainedSimulationTest {
                 routed.complete(null);
             }
             unacknowledgedMoves++;
-            EdgeLoop.watch(edge.retained.moves.clientMoved(id, from, routed).thenAccept(hasQueued -> {
+            EdgeLoop.watch(edge.retained.recovery.clientMoved(id, from, routed).thenAccept(hasQueued -> {
                 unacknowledgedMoves--;
                 if (hasQueued) {
                     store();
@@ -538,6 +525,10 @@ class RetainedSimulationTest {
             }
             acknowledge();
             store();
+            if (edge.retained.moves.hasUnsearchedMoves(id)) {
+                // The next edge searches only the place at which the client stays; see docs/limitations.md.
+                owedByMoves.clear();
+            }
             if (isSubscribed()) {
                 edge.subscriptions.acquire(subscription, cluster.now);
             }
@@ -545,7 +536,7 @@ class RetainedSimulationTest {
             var _ = edge.dispatcher.remove(outbox);
             edge.subscriptions.removeClient(id);
             edge.subscriptions.table().locations().put(id, null, cluster.now);
-            edge.retained.moves.removed(id);
+            edge.retained.recovery.removed(id);
             edge.clients.remove(id);
             restoreAt(edges.get(1 - edges.indexOf(edge)));
         }
@@ -553,7 +544,7 @@ class RetainedSimulationTest {
         void recover(SimulatedRun at) throws UndecodableException {
             unacknowledgedMoves = 0;
             restoreAt(at);
-            at.retained.moves.recovered(id);
+            at.retained.recovery.recovered(id);
             Optional.ofNullable(location).ifPresent(this::reportLocation);
             // The crash may have lost the search for this place, which the edge repeats only if the client stays.
             owedByMoves.clear();
@@ -562,7 +553,6 @@ class RetainedSimulationTest {
         private void restoreAt(SimulatedRun at) throws UndecodableException {
             edge = at;
             isRestored = true;
-            publishedAtHastyRestore = hasChanged ? reference.nextNumber() : publishedAtHastyRestore;
             cluster.trace(id + " is restored at " + at.id);
             unacknowledged.clear();
             at.clients.add(id, null, null);
@@ -574,26 +564,12 @@ class RetainedSimulationTest {
             outbox = at.dispatcher.decode(id, stored.outbox(), null);
             at.dispatcher.resume(outbox);
             at.retained.senders.restore(id);
-            at.retained.moves.restored(id);
+            at.retained.recovery.restored(id);
             connect();
             if (isSubscribing) {
                 isSubscribing = false;
                 subscribe();
             }
-        }
-
-        /**
-         * Returns whether the client may lack the last version of a key because of a known race. These are the races of
-         * docs/reference/mqtt.md. After a restore, the work that remained for the session is lost.
-         */
-        private boolean hasMetKnownRace(Version last) {
-            boolean isEntry =
-                    kind == Kind.NEIGHBORHOOD && entered.contains(last.key().entity());
-            boolean isRestoreRightAfterChange = last.number() < publishedAtHastyRestore && !settled.contains(last);
-            boolean isRestoreDuringLongSearch = isCrowded && location != null && hasChanged;
-            return (isEntry && edge.retained.hasSkippedEntryWhileEmpty)
-                    || (isRestored
-                            && (isEntry || isRestoreRightAfterChange || isRestoreDuringLongSearch || hasStalled));
         }
 
         /** Returns whether a version may follow a newer one, as docs/reference/mqtt.md says. */
@@ -705,10 +681,7 @@ class RetainedSimulationTest {
             for (RetainedKey key : reference.keys()) {
                 Version last = reference.possiblyLast(key).getFirst();
                 Version got = received.get(key);
-                if (hasMetKnownRace(last)
-                        || (isRestored && hasChanged)
-                        || hasMovedDuringSnapshot
-                        || (kind == Kind.NEIGHBORHOOD && left.contains(key.entity()))) {
+                if (kind == Kind.NEIGHBORHOOD && left.contains(key.entity())) {
                     receivedHere.remove(key);
                 }
                 if (last.message().hasEntity() && got != null) {
@@ -719,11 +692,7 @@ class RetainedSimulationTest {
                 if (!last.message().hasEntity() || !matches(last, location)) {
                     continue;
                 }
-                if (hasMetKnownRace(last)) {
-                    received.put(key, last);
-                    everReceived.add(last);
-                    owedBySubscribe.remove(last);
-                } else if (reference.retains(last, cluster.now)) {
+                if (reference.retains(last, cluster.now)) {
                     assertThat(got).as("%s message: what %s has", tag, id).isEqualTo(last);
                 } else if (kind == Kind.PLAIN
                         && got != null
@@ -736,7 +705,6 @@ class RetainedSimulationTest {
             assertThat(owedBySubscribe)
                     .as("%s flag: %s", tag, id)
                     .noneMatch(each -> reference.retains(each, cluster.now));
-            owedByMoves.removeIf(this::hasMetKnownRace);
             assertThat(owedByMoves)
                     .as("%s passed: %s", tag, id)
                     .noneMatch(each -> reference.retains(each, cluster.now));
@@ -745,9 +713,6 @@ class RetainedSimulationTest {
             settled.addAll(reference.acknowledged());
             isRestored = false;
             hasStalled = false;
-            hasMovedDuringSnapshot = false;
-            snapshotSent = CompletableFuture.completedFuture(null);
-            hasChanged = false;
         }
     }
 }

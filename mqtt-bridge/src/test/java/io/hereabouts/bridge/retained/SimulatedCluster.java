@@ -66,13 +66,13 @@ final class SimulatedCluster implements InstantSource {
     }
 
     /** The members of {@link #ZONE} in one partition. */
-    record Slice(Set<String> members, long writtenAt) {}
+    record Slice(Set<String> members) {}
 
     /** One partition of {@code publications} and {@code filters}, and its router task. */
     final class Partition {
         final List<Version> publications = new ArrayList<>();
 
-        final List<Slice> slices = new ArrayList<>(List.of(new Slice(Set.of(), 0)));
+        final List<Slice> slices = new ArrayList<>(List.of(new Slice(Set.of())));
 
         int committed;
         private final int number;

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,11 +25,8 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     private static final long GRACE_MILLIS = 12_000;
 
     final RetainedSenders senders;
-    final RetainedDeliveries deliveries;
     final RetainedMoves moves;
-
-    /** Whether an entity has entered the neighborhood while the edge followed no members, as nothing was retained. */
-    boolean hasSkippedEntryWhileEmpty;
+    final RetainedRecovery recovery;
 
     private final RetainedTable table = new RetainedTable(Long.MAX_VALUE);
     private final RetainedLog log = new RetainedLog(table, reason -> {
@@ -39,6 +37,8 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     private final Interests interests;
     private final RetainedFeed feed;
     private final RetainedLookups lookups;
+    private final RetainedCheckpoints checkpoints;
+    private final RetainedDeliveries deliveries;
     private final LiveVersions versions;
 
     /** The offset of the slice that the edge has read last, in each partition. */
@@ -47,7 +47,6 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     private int recordsRead;
     private boolean readsFilters;
     private boolean followsZone;
-    private boolean wasEmpty;
     private Watermarks committed = new Watermarks();
 
     SimulatedRetained(SimulatedRun run, SimulatedCluster cluster, Interests interests) {
@@ -66,12 +65,16 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
         var cpu = new CpuQuotas(() -> 0, () -> 0);
         this.moves = new RetainedMoves(
                 table.places(), subscriptions, run.clients, senders, versions, cpu, run.loop::add, run.searcher::add);
+        this.recovery = new RetainedRecovery(
+                subscriptions, run.clients, run.outboxes, deliveries, moves, cluster, GRACE_MILLIS);
+        this.checkpoints = new RetainedCheckpoints(feed, lookups);
+        cluster.retained.forEach(checkpoints::readRecord);
         cluster.retained.forEach(record -> log.apply(record, feed));
         recordsRead = cluster.retained.size();
     }
 
     List<DeliveryInterceptor> interceptors() {
-        return List.of(deliveries, versions);
+        return List.of(deliveries, versions, recovery);
     }
 
     private void submit(RetainedLookup lookup) {
@@ -82,12 +85,14 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
 
     void tick() {
         moves.searchWaiting();
+        recovery.searchRestored();
         log.rewrite(
                 (key, version, last) -> run.writes.add(
                         () -> cluster.store(key, last == null ? null : last.publication(), version.headers())),
                 cluster.now);
         if (cluster.random.nextInt(5) == 0) {
             deliveries.sweep();
+            recovery.sweep();
             lookups.follow(interests.neighborhoods());
             table.stream()
                     .filter(each -> each.expiresAt() <= cluster.now)
@@ -117,7 +122,7 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     }
 
     private void advance() {
-        wasEmpty = table.isEmpty();
+        checkpoint();
         try {
             lookups.advance(this::isRouted);
         } catch (InterruptedException e) {
@@ -132,9 +137,14 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
             run.loop.add(() -> {
                 cluster.trace(run.id + " offers " + due + dueForMoves);
                 deliveries.deliver(due);
-                dueForMoves.forEach(each -> versions.sendIfMissed(each.retained()));
+                dueForMoves.forEach(versions::sendIfMissed);
             });
         }
+        checkpoint();
+    }
+
+    private void checkpoint() {
+        checkpoints.advance(reached -> run.loop.add(() -> recovery.reached(reached)));
     }
 
     private boolean isRouted(Retained retained) {
@@ -145,8 +155,9 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     private void readRecord() {
         if (recordsRead < cluster.retained.size()) {
             cluster.trace(run.id + " reads record " + recordsRead);
+            checkpoints.readRecord(cluster.retained.get(recordsRead));
             log.apply(cluster.retained.get(recordsRead++), feed)
-                    .filter(retained -> retained.hasPlace() && versions.hasRecentMove())
+                    .filter(update -> update.hasPlace() && versions.hasRecentMove())
                     .ifPresent(feed::changedDuringMoves);
         }
     }
@@ -170,17 +181,21 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
         Set<String> before = slice(partition).members();
         int offset = ++slices[partition];
         SimulatedCluster.Slice after = slice(partition);
-        hasSkippedEntryWhileEmpty |= !followsZone && wasEmpty && !before.containsAll(after.members());
+        checkpoints.readSlice(new SourcePosition(1, partition, offset));
         if (followsZone) {
             cluster.trace(run.id + " reads " + after);
             run.loop.add(() -> deliveries.left(SimulatedCluster.ZONE, Sets.difference(before, after.members())));
             Set<String> entered = Sets.difference(after.members(), before);
-            lookups.entered(SimulatedCluster.ZONE, entered, filters(partition), offset, after.writtenAt());
+            lookups.entered(SimulatedCluster.ZONE, entered, filters(partition), offset);
         }
     }
 
     @Override
     public Map<TopicPartition, Long> retainedEnds() {
+        for (int partition = 0; partition < SimulatedCluster.PARTITIONS; partition++) {
+            feed.endsAt(new SourcePosition(
+                    1, partition, cluster.partitions.get(partition).publications.size()));
+        }
         return Map.of(SimulatedCluster.RETAINED, (long) cluster.retained.size());
     }
 
@@ -214,6 +229,14 @@ final class SimulatedRetained implements RetainedLookups.Source, Membership {
     @Override
     public boolean contains(NeighborhoodId neighborhood, String entity) {
         return of(neighborhood).contains(entity);
+    }
+
+    @Override
+    public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
+        return IntStream.range(0, followsZone && neighborhood.hasMembers() ? slices.length : 0)
+                .filter(each -> slices[each] > 0 && test.test(new SourcePosition(1, each, slices[each])))
+                .mapToObj(each -> slice(each).members())
+                .toList();
     }
 
     @Override

@@ -403,7 +403,7 @@ class EdgeRemovalIT {
     private void store(String client, String owner, Map<String, Long> needs) throws Exception {
         ByteBuffer none = ByteBuffer.allocate(0);
         StoredQueue queue = new StoredQueue(
-                owner, 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
+                owner, 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of(), null);
         put(
                 new SessionKey(client, owner, SessionKey.CLAIM),
                 Framing.encode(new SessionClaim(owner, null, false, null)));

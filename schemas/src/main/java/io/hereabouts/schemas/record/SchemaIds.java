@@ -86,7 +86,7 @@ public final class SchemaIds {
     public static final int RELAYED_PUBLICATION = BASE + 31;
     public static final int TRACKED_ENTITY = BASE + 66;
     public static final int UPTIME_CHECKPOINT = BASE + 33;
-    public static final int SESSION_CURSOR = BASE + 52;
+    public static final int SESSION_CURSOR = BASE + 68;
     public static final int EDGE_LEASE = BASE + 35;
     public static final int WEBHOOK_TEST_MESSAGE = BASE + 39;
     public static final int ENTITY_STATE = BASE + 56;
@@ -144,6 +144,7 @@ public final class SchemaIds {
             Map.entry(BASE + 24, "track_page-4.1.avsc"),
             Map.entry(BASE + 60, "track_page-4.2.avsc"),
             Map.entry(BASE + 34, "session_cursor-3.0.avsc"),
+            Map.entry(BASE + 52, "session_cursor-4.2.avsc"),
             Map.entry(BASE + 32, "tracked_entity-3.0.avsc"),
             Map.entry(BASE + 54, "tracked_entity-4.0.avsc"),
             Map.entry(BASE + 57, "tracked_entity-4.2.avsc"),

@@ -27,6 +27,7 @@ import io.hereabouts.schemas.avro.SessionCursor;
 import io.hereabouts.schemas.avro.Slice;
 import io.hereabouts.schemas.avro.StoredPlaceholder;
 import io.hereabouts.schemas.avro.StoredQueue;
+import io.hereabouts.schemas.avro.StoredRetainedGap;
 import io.hereabouts.schemas.avro.StoredSubscription;
 import io.hereabouts.schemas.avro.UnsentRetained;
 import io.hereabouts.schemas.avro.UserProperty;
@@ -161,7 +162,15 @@ final class Records {
                                 list(
                                         r,
                                         () -> new UnsentRetained(
-                                                text(r), integer(r), integer(r), number(r), numbers(r))))));
+                                                text(r), integer(r), integer(r), number(r), numbers(r))))),
+                r.nextBoolean()
+                        ? null
+                        : new StoredRetainedGap(
+                                numbers(r),
+                                numbers(r),
+                                r.nextBoolean() ? null : numbers(r),
+                                r.nextBoolean(),
+                                r.nextBoolean()));
     }
 
     private static CopyKind copyKind(SplittableRandom r) {

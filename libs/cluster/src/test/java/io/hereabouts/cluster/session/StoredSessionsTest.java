@@ -137,7 +137,7 @@ class StoredSessionsTest {
     private void cursor(String id, Map<String, Long> needs) {
         ByteBuffer none = ByteBuffer.allocate(0);
         StoredQueue queue = new StoredQueue(
-                "e", 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of());
+                "e", 0L, List.of(), true, false, List.of(), none, 0L, 0, none, needs, 0L, false, List.of(), null);
         write(
                 id,
                 SessionKey.CURSOR,
