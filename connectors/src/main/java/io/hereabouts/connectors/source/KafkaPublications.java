@@ -33,13 +33,13 @@ public final class KafkaPublications {
         this.names = new UserPropertyNames(settings.mqtt().propertyPrefix().orElse(""));
     }
 
-    /** Opens a producer for a source that compares its entity ids with the world model by itself. */
+    /** Opens a producer for a feed, which compares its entity ids with the world model by itself. */
     public PublicationSink openUnchecked() throws SinkFailedException, InterruptedException {
-        return KafkaPublicationSink.openLikeEdge(kafka, topics, names);
+        return KafkaPublicationSink.openForFeed(kafka, topics, names);
     }
 
     public PublicationSink open() throws SinkFailedException, InterruptedException {
-        PublicationSink sink = openUnchecked();
+        PublicationSink sink = KafkaPublicationSink.openLikeEdge(kafka, topics, names);
         if (checking != null && checking.isCheckComplete()) {
             return sink;
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.hereabouts.cluster.publish.KafkaPublicationSink;
+import io.hereabouts.cluster.publish.PublicationSink;
 import io.hereabouts.cluster.publish.PublicationSink.SinkFailedException;
 import io.hereabouts.connectors.replay.PaceClock;
 import io.hereabouts.connectors.replay.Replay;
@@ -20,11 +21,13 @@ import io.hereabouts.runtime.kafka.KafkaConnection;
 import io.hereabouts.runtime.kafka.TopicAdmin;
 import io.hereabouts.runtime.kafka.TopicReader;
 import io.hereabouts.schemas.avro.Entity;
+import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.Generations;
 import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
+import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
@@ -38,6 +41,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -167,6 +171,38 @@ class KafkaReplayIT {
                             Framing.decode(record.value(), Publication.class).getLocation())
                     .map(at -> at.getLon() + " at " + at.getTime())
                     .containsExactly("13.4 at -1", "7.0 at null", "7.0 at -1", "7.0 at -1");
+        }
+    }
+
+    @Test
+    void shouldSendAnEmptyMessageToTheOldPlaceOfARetainedWarning() throws Exception {
+        try (ReplayKafka kafka = new ReplayKafka();
+                TopicAdmin admin = new TopicAdmin(kafka.connection(), kafka.topics)) {
+            admin.create(kafka.topics.fixed());
+            for (List<Double> longitudes : List.of(List.of(7.0, 7.0, 8.0), List.of(9.0))) {
+                try (var sink = KafkaPublicationSink.openLikeEdge(
+                        kafka.connection(), kafka.topics, UserPropertyNames.DEFAULT)) {
+                    for (double lon : longitudes) {
+                        sink.send(
+                                EntityId.of("works"),
+                                PublicationSink.command("replay", "warning", "x")
+                                        .setRetain(true)
+                                        .setLocation(new LonLat(lon, 0.0, 0f, true, null))
+                                        .setGeofence("AROUND (500)")
+                                        .build());
+                    }
+                    sink.flush();
+                }
+            }
+
+            assertThat(kafka.read())
+                    .map(record -> Framing.decode(record.value(), Publication.class))
+                    .map(each -> each.getLocation().getLon()
+                            + Optional.ofNullable(NewPlace.in(each))
+                                    .map(NewPlace::location)
+                                    .map(to -> " left for " + to.lon())
+                                    .orElse(""))
+                    .containsExactly("7.0", "7.0", "7.0 left for 8.0", "8.0", "8.0 left for 9.0", "9.0");
         }
     }
 

@@ -66,6 +66,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final ReplayThrottle throttle;
     private final @Nullable LazyPlaces places;
     private final LiveRetainedTimes live;
+    private final @Nullable OldPlaces oldPlaces;
     private final int inFlight;
     private final Semaphore permits;
     private final AtomicLong acknowledged = new AtomicLong();
@@ -82,12 +83,14 @@ public final class KafkaPublicationSink implements PublicationSink {
             TopicCatalogue topics,
             @Nullable LazyPlaces places,
             LiveRetainedTimes live,
+            @Nullable OldPlaces oldPlaces,
             Supplier<Optional<String>> fullDisk,
             int inFlight) {
         this.fullDisk = fullDisk;
         this.started = started;
         this.places = places;
         this.live = live;
+        this.oldPlaces = oldPlaces;
         this.producer = producer;
         this.generations = generations;
         this.throttle = throttle;
@@ -106,7 +109,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink open(
             KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, /* names= */ null, inFlight, deliveryTimeout);
+        return open(kafka, topics, /* names= */ null, /* tellsOldPlaces= */ false, inFlight, deliveryTimeout);
     }
 
     /** @param names null unless the sink {@linkplain #openLikeEdge works like an edge} */
@@ -114,6 +117,7 @@ public final class KafkaPublicationSink implements PublicationSink {
             KafkaConnection kafka,
             TopicCatalogue topics,
             @Nullable UserPropertyNames names,
+            boolean tellsOldPlaces,
             int inFlight,
             Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
@@ -143,6 +147,9 @@ public final class KafkaPublicationSink implements PublicationSink {
                     : Optional::empty;
             var live =
                     new LiveRetainedTimes(kafka, topics.retained(), names == null ? UserPropertyNames.DEFAULT : names);
+            OldPlaces oldPlaces = names != null && tellsOldPlaces
+                    ? started.add(new OldPlaces(kafka, topics.retained(), names))
+                    : null;
             return new KafkaPublicationSink(
                     started,
                     new OrderedProducer(settings),
@@ -151,6 +158,7 @@ public final class KafkaPublicationSink implements PublicationSink {
                     now,
                     places,
                     live,
+                    oldPlaces,
                     fullDisk,
                     inFlight);
         } catch (TimeoutException | KafkaException e) {
@@ -167,13 +175,20 @@ public final class KafkaPublicationSink implements PublicationSink {
 
     /**
      * Connects to Kafka with the default limits. Like an edge, this sink {@linkplain EntityPlaces locates} the
-     * publications about points of the world model, and refuses publications while
+     * publications about points of the world model, tells the {@link OldPlaces} of retained messages, and refuses publications while
      * {@linkplain KafkaDisks a disk of Kafka is almost full}.
      */
     public static KafkaPublicationSink openLikeEdge(
             KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, names, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(kafka, topics, names, /* tellsOldPlaces= */ true, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+    }
+
+    /** Connects like {@link #openLikeEdge} for a feed, which knows the old places of its items itself. */
+    public static KafkaPublicationSink openForFeed(
+            KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
+            throws SinkFailedException, InterruptedException {
+        return open(kafka, topics, names, /* tellsOldPlaces= */ false, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
@@ -211,14 +226,19 @@ public final class KafkaPublicationSink implements PublicationSink {
     public void send(EntityId entity, Publication publication) throws SinkFailedException, InterruptedException {
         throwIfFailed();
         Publication located = publication;
+        Optional<Publication> forOldPlace = Optional.empty();
         try {
             located = places == null ? publication : places.locate(entity.value(), publication);
             located = live.retainedUnlessOutdated(entity.value(), located);
+            forOldPlace = oldPlaces == null ? forOldPlace : oldPlaces.leftBy(entity.value(), located);
         } catch (InterruptException e) {
             throw interrupted(e);
         } catch (KafkaException | IllegalStateException e) {
             failure.compareAndSet(null, e);
             throwIfFailed();
+        }
+        if (forOldPlace.isPresent()) {
+            write(entity, forOldPlace.get());
         }
         write(entity, located);
     }
@@ -307,6 +327,7 @@ public final class KafkaPublicationSink implements PublicationSink {
         permits.release(inFlight);
         if (!toRetain.isEmpty()) {
             retain();
+            Optional.ofNullable(oldPlaces).ifPresent(OldPlaces::flushed);
         }
         throwIfFailed();
     }
