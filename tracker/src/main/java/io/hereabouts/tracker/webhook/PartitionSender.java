@@ -138,7 +138,7 @@ final class PartitionSender {
     }
 
     private synchronized AttemptOutcome note(AttemptOutcome outcome, boolean isFirstAttempt, Duration took) {
-        window.onAttempt(outcome.kind(), took);
+        window.onAttempt(outcome.kind(), took, backlog.size() - sent.size());
         long now = System.currentTimeMillis();
         progress = switch (outcome.kind()) {
             case DELIVERED -> progress.afterDelivery(now);

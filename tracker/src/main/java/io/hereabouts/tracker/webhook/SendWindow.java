@@ -27,12 +27,17 @@ final class SendWindow {
         return size;
     }
 
-    /** Adapts the size to an attempt that has taken the given time. */
-    void onAttempt(AttemptOutcome.Kind outcome, Duration took) {
+    /**
+     * Adapts the size to an attempt that has taken the given time.
+     *
+     * @param backlog the number of events that wait or are in progress. The size never exceeds it, because quick
+     *     answers to a few requests say nothing about many.
+     */
+    void onAttempt(AttemptOutcome.Kind outcome, Duration took, long backlog) {
         if (outcome == AttemptOutcome.Kind.FAILED) {
             size = 1;
         } else {
-            size = Math.clamp(size + (took.compareTo(QUICK) < 0 ? 1 : -1), 1, max);
+            size = Math.clamp(Math.min(backlog, size + (took.compareTo(QUICK) < 0 ? 1 : -1)), 1, max);
         }
     }
 }

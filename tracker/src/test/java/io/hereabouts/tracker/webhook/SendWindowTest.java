@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class SendWindowTest {
 
     private static final int PARTITIONS = 12;
+    private static final int BACKLOG = 1_000;
     private static final Duration REQUEST = Duration.ofMillis(200);
 
     private final SendWindow window = new SendWindow(PARTITIONS);
@@ -17,11 +18,11 @@ class SendWindowTest {
     @Test
     void shouldGrowToItsShareOfTheLimitAndCloseAfterAFailure() {
         for (int i = 0; i < 100; i++) {
-            window.onAttempt(DELIVERED, REQUEST);
+            window.onAttempt(DELIVERED, REQUEST, BACKLOG);
         }
         assertThat(window.size() * PARTITIONS).isEqualTo(SendWindow.MAX_REQUESTS);
 
-        window.onAttempt(FAILED, REQUEST);
+        window.onAttempt(FAILED, REQUEST, BACKLOG);
 
         assertThat(window.size()).isOne();
     }
@@ -29,17 +30,26 @@ class SendWindowTest {
     @Test
     void shouldBuildNoLongQueueAtAReceiverThatHandlesOneRequestAtATime() {
         for (int i = 0; i < 100; i++) {
-            window.onAttempt(DELIVERED, REQUEST.multipliedBy(window.size()));
+            window.onAttempt(DELIVERED, REQUEST.multipliedBy(window.size()), BACKLOG);
 
             assertThat(REQUEST.multipliedBy(window.size())).isLessThanOrEqualTo(Duration.ofSeconds(1));
         }
     }
 
     @Test
+    void shouldNotGrowWhileEventsComeOneAtATime() {
+        for (int i = 0; i < 100; i++) {
+            window.onAttempt(DELIVERED, REQUEST, 1);
+        }
+
+        assertThat(window.size()).isOne();
+    }
+
+    @Test
     void shouldAllowOneRequestWithAnyNumberOfPartitions() {
         SendWindow ofMany = new SendWindow(1_000);
 
-        ofMany.onAttempt(DELIVERED, REQUEST);
+        ofMany.onAttempt(DELIVERED, REQUEST, BACKLOG);
 
         assertThat(ofMany.size()).isOne();
     }
