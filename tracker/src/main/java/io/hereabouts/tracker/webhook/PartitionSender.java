@@ -18,7 +18,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /**
- * Sends the {@link WebhookBacklog} of one partition. The events in its {@link SendWindow} are sent at the same time,
+ * Sends the {@link WebhookBacklog} of one partition. The events in its {@link RequestWindow} are sent at the same time,
  * except that an event waits for the earlier events of its entity. An event is retried until it has been delivered or
  * has become a dead letter. No method waits for the receiver. Thread-safe.
  */
@@ -41,7 +41,7 @@ final class PartitionSender {
 
     private final WebhookRule rule;
     private final WebhookBacklog backlog;
-    private final SendWindow window;
+    private final RequestWindow window;
     private final WebhookTransport transport;
     private final WebhookMonitor monitor;
     private WebhookProgress progress;
@@ -69,7 +69,7 @@ final class PartitionSender {
     PartitionSender(
             WebhookRule rule,
             WebhookBacklog backlog,
-            SendWindow window,
+            RequestWindow window,
             WebhookProgress progress,
             WebhookTransport transport,
             WebhookMonitor monitor) {

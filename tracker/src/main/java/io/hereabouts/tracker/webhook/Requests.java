@@ -90,7 +90,7 @@ final class Requests implements AutoCloseable {
         client.setHttpCookieStore(new HttpCookieStore.Empty());
         client.setUserAgentField(new HttpField(HttpHeader.USER_AGENT, "Hereabouts"));
         client.setMaxResponseHeadersSize(MAX_ANSWER_BYTES);
-        client.setMaxConnectionsPerDestination(SendWindow.MAX_REQUESTS);
+        client.setMaxConnectionsPerDestination(RequestWindow.MAX_REQUESTS);
         client.setDestinationIdleTimeout(TimeUnit.MINUTES.toMillis(2));
         LifeCycle.start(client);
         // The client installs these when it starts.

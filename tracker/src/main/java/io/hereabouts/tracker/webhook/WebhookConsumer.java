@@ -247,7 +247,7 @@ final class WebhookConsumer implements TopicFollower.Task, ConsumerRebalanceList
                     offset.offset(), MAX_BYTES / settings.topics().entityPartitions());
             offset.leaderEpoch().ifPresent(backlog::onLeaderEpoch);
             WebhookProgress progress = WebhookProgress.fromMetadata(offset.metadata());
-            SendWindow window = new SendWindow(settings.topics().entityPartitions());
+            RequestWindow window = new RequestWindow(settings.topics().entityPartitions());
             senders.put(partition, new PartitionSender(rule, backlog, window, progress, transport, monitor));
         }
     }

@@ -36,7 +36,7 @@ final class WebhookTransport implements AutoCloseable {
 
     /**
      * Only DNS queries, files, the world model and a producer without metadata block these threads. The pool has no
-     * limit, so that one webhook cannot take all threads; {@link SendWindow} limits the attempts of each webhook.
+     * limit, so that one webhook cannot take all threads; {@link RequestWindow} limits the attempts of each webhook.
      */
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("hereabouts-webhooks"));
 

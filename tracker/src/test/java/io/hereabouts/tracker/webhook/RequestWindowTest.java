@@ -7,20 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class SendWindowTest {
+class RequestWindowTest {
 
     private static final int PARTITIONS = 12;
     private static final int BACKLOG = 1_000;
     private static final Duration REQUEST = Duration.ofMillis(200);
 
-    private final SendWindow window = new SendWindow(PARTITIONS);
+    private final RequestWindow window = new RequestWindow(PARTITIONS);
 
     @Test
     void shouldGrowToItsShareOfTheLimitAndCloseAfterAFailure() {
         for (int i = 0; i < 100; i++) {
             window.onAttempt(DELIVERED, REQUEST, BACKLOG);
         }
-        assertThat(window.size() * PARTITIONS).isEqualTo(SendWindow.MAX_REQUESTS);
+        assertThat(window.size() * PARTITIONS).isEqualTo(RequestWindow.MAX_REQUESTS);
 
         window.onAttempt(FAILED, REQUEST, BACKLOG);
 
@@ -47,7 +47,7 @@ class SendWindowTest {
 
     @Test
     void shouldAllowOneRequestWithAnyNumberOfPartitions() {
-        SendWindow ofMany = new SendWindow(1_000);
+        RequestWindow ofMany = new RequestWindow(1_000);
 
         ofMany.onAttempt(DELIVERED, REQUEST, BACKLOG);
 

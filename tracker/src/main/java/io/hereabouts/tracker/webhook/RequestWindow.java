@@ -7,7 +7,7 @@ import java.time.Duration;
  * receiver answers quickly. A receiver that handles one request at a time therefore gets no queue in which requests
  * would time out, and a failing receiver gets no further events. Not thread-safe.
  */
-final class SendWindow {
+final class RequestWindow {
 
     /** The most requests that one webhook has in progress, unless there are more partitions than this. */
     static final int MAX_REQUESTS = 192;
@@ -18,7 +18,7 @@ final class SendWindow {
     private int size = 1;
 
     /** @param partitions the number of partitions that share {@link #MAX_REQUESTS} */
-    SendWindow(int partitions) {
+    RequestWindow(int partitions) {
         this.max = Math.max(1, MAX_REQUESTS / partitions);
     }
 
