@@ -155,7 +155,7 @@ public final class Roaming implements SessionTransfer.Listener {
 
     @Override
     public boolean isRemoving(String client) {
-        return locations.hasLeftover(client, local(client));
+        return locations.hasLeftover(client, () -> local(client));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,9 +155,15 @@ final class SessionLocations {
     /**
      * Returns whether an {@link Evict} has missed a session that the broker was still acquiring. That session is
      * evicted again when it is stored. Until then the client must be refused, because an offer would compete with it.
+     *
+     * @param lookup called only if the session is elsewhere, because it exports the whole local session
      */
-    boolean hasLeftover(String client, Local local) {
-        return states.get(client) instanceof Elsewhere && !local.isEvicted && (local.isMoving || local.session != null);
+    boolean hasLeftover(String client, Supplier<Local> lookup) {
+        if (!(states.get(client) instanceof Elsewhere)) {
+            return false;
+        }
+        Local local = lookup.get();
+        return !local.isEvicted && (local.isMoving || local.session != null);
     }
 
     /** Handles a CONNECT at this edge, before the broker looks for the client's session. */
@@ -194,7 +201,7 @@ final class SessionLocations {
             return List.of();
         }
         if (state instanceof Elsewhere elsewhere) {
-            return hasLeftover(client, local)
+            return hasLeftover(client, () -> local)
                     ? List.of(new Evict(elsewhere.session.edge(), /* resumed= */ true))
                     : List.of();
         }

@@ -1,5 +1,7 @@
 package io.hereabouts.field.journal;
 
+import static io.hereabouts.runtime.ops.MonotonicClock.MONOTONIC;
+
 import io.hereabouts.bridge.config.EdgeConfig;
 import io.hereabouts.bridge.delivery.Message;
 import io.hereabouts.bridge.runtime.EdgeLoop;
@@ -21,6 +23,7 @@ import io.hereabouts.schemas.record.UnknownSchemaException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +90,7 @@ public final class FieldJournal implements Journal {
     private final EdgeConfig config;
     private final EdgeLoop loop;
     private final EdgeMetrics metrics;
+    private final RowAges ages;
     private final SecureRandom random = new SecureRandom();
 
     private final List<Consumer<Entry>> listeners = new CopyOnWriteArrayList<>();
@@ -107,6 +111,17 @@ public final class FieldJournal implements Journal {
      * runs are started. The journal may then be a copy from another edge, which still appends to the old runs.
      */
     public FieldJournal(JournalStore store, JournalSpace space, EdgeConfig config, EdgeLoop loop, EdgeMetrics metrics) {
+        this(store, space, config, loop, metrics, MONOTONIC);
+    }
+
+    FieldJournal(
+            JournalStore store,
+            JournalSpace space,
+            EdgeConfig config,
+            EdgeLoop loop,
+            EdgeMetrics metrics,
+            InstantSource monotonic) {
+        this.ages = new RowAges(loop.clock(), monotonic);
         this.store = store;
         this.space = space;
         this.config = config;
@@ -330,9 +345,10 @@ public final class FieldJournal implements Journal {
         RetainedKey key = new RetainedKey(publication.getTopic(), relayed.getKey());
         String pin = pin(key);
         boolean clears = !publication.getPayload().hasRemaining();
-        if (isOutdated(relayed, publication, pin)) {
-            // Subscribers would take an empty message for the clearing of the newer message.
-            return store(entry, relayed.getRetained() || clears ? "" : id, "", false);
+        if (relayed.getRetained() && isInBacklog(store.pinned(pin))) {
+            // A retained message from the uplink is ignored while one with the same key waits to be uploaded. The
+            // uplink decides which is newer, because the clocks of the two sides need not agree.
+            return store(entry, "", "", false);
         }
         if (!clears && !canRetain(key, entry.body().length)) {
             return store(entry, relayed.getRetained() ? "" : id, "", false);
@@ -344,27 +360,15 @@ public final class FieldJournal implements Journal {
         return stored;
     }
 
-    /**
-     * Returns whether a message from the uplink is older than the one that a client of the group has retained. After
-     * that one's upload, the uplink has compared the two, so what it sends as the retained message always wins.
-     */
-    private boolean isOutdated(RelayedPublication relayed, Publication publication, String pin) {
-        JournalStore.Row row = UplinkProtocol.isFromUplink(relayed) ? store.pinned(pin) : null;
+    private boolean isInBacklog(JournalStore.@Nullable Row row) {
         return row != null
-                && (!relayed.getRetained() || isInBacklog(row))
-                && ParsedRow.of(row, config.names())
-                        .filter(current -> !UplinkProtocol.isFromUplink(current.relayed()))
-                        .filter(current -> current.publication().getEventTime() > publication.getEventTime())
-                        .isPresent();
-    }
-
-    private boolean isInBacklog(JournalStore.Row row) {
-        return Entry.mustBeUploaded(row.entry().run())
+                && Entry.mustBeUploaded(row.entry().run())
                 && row.entry().counter() > store.uploaded().get(row.entry().run());
     }
 
     private boolean store(Entry entry, String id, String pin, boolean isPinned) {
-        boolean stored = store.append(new JournalStore.Row(store.end(), entry, loop.now(), id, pin), isPinned);
+        boolean stored =
+                store.append(new JournalStore.Row(store.end(), entry, ages.stamp(store.end()), id, pin), isPinned);
         space.written(entry.body().length);
         if (stored) {
             listeners.forEach(listener -> listener.accept(entry));
@@ -450,12 +454,11 @@ public final class FieldJournal implements Journal {
                 return entry;
             }
             Publication publication = Framing.decode(relayed.getPublication(), Publication.class);
-            long waited = Math.max(0, loop.now() - row.receivedAt());
             if (needsAge) {
-                publication.put("userProperties", RetainedAge.increased(publication, waited));
+                publication.put("userProperties", RetainedAge.increased(publication, ages.of(row)));
             }
             RelayedPublication outgoing = RelayedPublication.newBuilder(relayed)
-                    .setExpiresIn(expiresIn == null ? null : expiresIn - waited)
+                    .setExpiresIn(expiresIn == null ? null : expiresIn - Math.max(0, loop.now() - row.receivedAt()))
                     .setPublication(ByteBuffer.wrap(Framing.encode(publication)))
                     .build();
             return new Entry(entry.run(), entry.counter(), entry.name(), 0, Framing.encode(outgoing));

@@ -105,12 +105,22 @@ class SessionLocationsTest {
     @Test
     void shouldEvictASessionAgainThatTheBrokerHasAcquiredAfterItsEviction() {
         locations.heard(CLIENT, session(THERE, true), MOVING, 0);
-        assertThat(locations.hasLeftover(CLIENT, MOVING)).isTrue();
+        assertThat(locations.hasLeftover(CLIENT, () -> MOVING)).isTrue();
 
         assertThat(locations.changed(CLIENT, CONNECTED, 0)).containsExactly(new Evict(THERE, true));
         assertThat(locations.changed(CLIENT, new Local(false, /* isEvicted= */ true, session(HERE, true)), 0))
                 .isEmpty();
-        assertThat(locations.hasLeftover(CLIENT, NOTHING)).isFalse();
+        assertThat(locations.hasLeftover(CLIENT, () -> NOTHING)).isFalse();
+    }
+
+    @Test
+    void shouldNotExportASessionThatIsHereToLookForALeftover() {
+        locations.changed(CLIENT, CONNECTED, 0);
+
+        assertThat(locations.hasLeftover(CLIENT, () -> {
+                    throw new AssertionError("exported");
+                }))
+                .isFalse();
     }
 
     @Test

@@ -156,7 +156,7 @@ final class SimulatedFieldEdge implements Protocol.Host {
 
     /** Begins a CONNECT without Clean Start. A client that gets a new session subscribes again. */
     void connect() {
-        if (locations.hasLeftover(CLIENT, local())) {
+        if (locations.hasLeftover(CLIENT, this::local)) {
             connection = Connection.NONE;
             return;
         }
@@ -242,7 +242,7 @@ final class SimulatedFieldEdge implements Protocol.Host {
         loop.add(() -> {
             journalThread.add(() -> unhandled.handled(CLIENT));
             Announcement announced = Announcement.of(filters).orElse(null);
-            boolean wasConnected = connection != Connection.NONE && !locations.hasLeftover(CLIENT, local());
+            boolean wasConnected = connection != Connection.NONE && !locations.hasLeftover(CLIENT, this::local);
             perform(locations.heard(CLIENT, announced, local(), clock.getAsLong()));
             if (wasConnected && connection == Connection.NONE) {
                 assertThat(announced != null && announced.header().connected())

@@ -23,8 +23,8 @@ import io.hereabouts.schemas.record.Framing;
 import io.hereabouts.schemas.record.UndecodableException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +43,10 @@ class FieldJournalTest {
     private final EdgeConfig config = EdgeConfig.builder(
                     EdgeId.of("bus"), KafkaConnection.to("unused:0"), TopicCatalogue.withPartitions(1))
             .build();
-    private final EdgeLoop loop =
-            new EdgeLoop("edge", Clock.fixed(Instant.ofEpochSecond(100), ZoneOffset.UTC), new Fencing()::failOnLoop);
+    private long elapsed;
+    private long clockAhead = 100_000;
+    private final InstantSource wall = () -> Instant.ofEpochMilli(elapsed + clockAhead);
+    private final EdgeLoop loop = new EdgeLoop("edge", wall.withZone(ZoneOffset.UTC), new Fencing()::failOnLoop);
     private JournalStore store;
     private JournalSpace space;
     private FieldJournal journal;
@@ -53,8 +55,8 @@ class FieldJournalTest {
     void open() {
         store = new JournalStore(directory.resolve("journal"));
         space = new JournalSpace(store, directory, JOURNAL_BYTES);
-        journal =
-                new FieldJournal(store, space, config, loop, new EdgeMetrics(config.edge(), new SimpleMeterRegistry()));
+        var metrics = new EdgeMetrics(config.edge(), new SimpleMeterRegistry());
+        journal = new FieldJournal(store, space, config, loop, metrics, () -> Instant.ofEpochMilli(elapsed));
     }
 
     @AfterEach
@@ -124,15 +126,26 @@ class FieldJournalTest {
     }
 
     @Test
-    void shouldKeepTheNewerOfItsOwnAndADownloadedRetainedMessage() throws Exception {
+    void shouldKeepItsWaitingRetainedMessageIfItsClockIsBehind() throws Exception {
         retain("bus/7", "own");
-        downloadLive("older", 999);
-        downloadLive("", 998);
+        journal.receive(relayed(publication("stale").setEventTime(3_600_000).setRetain(true))
+                .setEpoch(0)
+                .setRetained(true)
+                .build());
         assertThat(retained()).containsExactly("own");
-        assertThat(payloads(store.read(0, Long.MAX_VALUE))).containsExactly("own", "older");
+    }
 
-        downloadLive("newer", 1_001);
+    @Test
+    void shouldFollowTheUplinkIfItsClockIsAhead() throws Exception {
+        retain("bus/7", "own");
+        journal.uploaded(journal.run(), 1);
+        downloadLive("newer", 998);
         assertThat(retained()).containsExactly("newer");
+
+        retain("bus/7", "again");
+        journal.uploaded(journal.run(), 2);
+        downloadLive("", 999);
+        assertThat(retained()).isEmpty();
     }
 
     private void downloadLive(String payload, long time) throws UndecodableException {
@@ -157,6 +170,31 @@ class FieldJournalTest {
                 .hasValue(61_000);
         assertThat(RetainedAge.in(UplinkProtocol.unwrap(upload, 0, UserPropertyNames.DEFAULT)))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldNotCountAStepOfItsClockAsWaiting() throws Exception {
+        retain("bus/7", "before");
+        elapsed += 2_000;
+        clockAhead += 3_600_000;
+        retain("bus/8", "after");
+        elapsed += 1_000;
+        assertThat(ages()).containsExactly(3_000L, 1_000L);
+
+        store.close();
+        clockAhead += 60_000;
+        open();
+        assertThat(ages()).endsWith(61_000L);
+    }
+
+    private List<Long> ages() throws UndecodableException {
+        List<Long> ages = new ArrayList<>();
+        for (JournalStore.Row row : store.read(0, Long.MAX_VALUE)) {
+            RelayedPublication upload = Framing.decode(journal.outgoing(row).body(), RelayedPublication.class);
+            ages.add(RetainedAge.in(Framing.decode(upload.getPublication(), Publication.class))
+                    .orElseThrow());
+        }
+        return ages;
     }
 
     @Test
