@@ -25,8 +25,13 @@ class RollingRestartScriptIT {
             'compose ps '*) compgen -G "$last.*" || true ;;
             'compose rm -f '*) ;;
             'compose run '*) echo "run $last" >>../log ;;
-            'compose up '*--force-recreate*) echo "recreate $last" >>../log ;;
+            'compose up '*--force-recreate*)
+                [[ $* =~ =([0-9]+) ]] && count=${BASH_REMATCH[1]} || count=1
+                rm "$last".*
+                for i in $(seq "$count"); do echo healthy >"$last.recreated$i"; done
+                echo "recreate $count $last" >>../log ;;
             'compose up '*--no-recreate*)
+                [ "$BROKEN" != "start of $last" ] || exit 1
                 scale=${*: -2:1}
                 while [ "$(compgen -G "$last.*" | wc -l)" -lt "${scale#*=}" ]; do
                     [ "$last" = "$BROKEN" ] && health=unhealthy || health=healthy
@@ -34,7 +39,9 @@ class RollingRestartScriptIT {
                     echo "start $last" >>../log
                 done ;;
             inspect*Health*) cat "$last" ;;
-            inspect*Labels*) [[ $2 == buses.* ]] && echo "buses source --id=buses" || echo "${2%.*} ${2%.*}" ;;
+            inspect*Labels*)
+                [ -e "$2" ] || exit 1
+                [[ $2 == buses.* ]] && echo "buses source --id=buses" || echo "${2%.*} ${2%.*}" ;;
             exec*--version) echo "hereabouts $RELEASE" ;;
             exec* | logs*) ;;
             stop*) echo "stop $last" >>../log ;;
@@ -63,7 +70,22 @@ class RollingRestartScriptIT {
 
         assertThat(log())
                 .isEqualTo("run topics, start router, stop router.1, stop edge.1, start edge, stop edge.2, start edge,"
-                        + " recreate buses, recreate sink");
+                        + " recreate 1 buses, recreate 1 sink");
+    }
+
+    @Test
+    void shouldReplaceAScaledSourceOnceAndKeepItsCount() throws Exception {
+        Files.writeString(directory.resolve("containers/buses.2"), "healthy");
+
+        restart("5.0.0", "", 0);
+
+        assertThat(log()).endsWith("start edge, recreate 2 buses, recreate 1 sink");
+    }
+
+    @Test
+    void shouldSayHowToGetBackAnEdgeThatComposeCannotStart() throws Exception {
+        assertThat(restart("5.0.0", "start of edge", 1))
+                .contains("docker compose up -d --no-deps --no-recreate --scale edge=2 edge");
     }
 
     @Test
@@ -74,7 +96,9 @@ class RollingRestartScriptIT {
 
     @Test
     void shouldKeepTheOldRouterIfTheNewOneDoesNotWork() throws Exception {
-        assertThat(restart("5.0.0", "router", 1)).contains("the old one still runs");
+        assertThat(restart("5.0.0", "router", 1))
+                .contains("the old one still runs")
+                .doesNotContain("--scale");
         assertThat(log()).isEqualTo("run topics, start router, stop router.new1");
     }
 
