@@ -30,8 +30,9 @@ record Decision(
      * @param descriptor the canonical text of the descriptor
      * @param unknown how to treat unknown references: they are left out if an edge already has an interest in the
      *     neighborhood, and rejected otherwise
+     * @param isRefresh whether the order comes from the {@link RefreshQueue}, and not from a request
      */
-    record Resolve(NeighborhoodId neighborhood, String descriptor, UnknownReferences unknown) {}
+    record Resolve(NeighborhoodId neighborhood, String descriptor, UnknownReferences unknown, boolean isRefresh) {}
 
     static final Decision NOTHING = new Decision(List.of(), List.of(), List.of(), List.of(), List.of());
 

@@ -34,9 +34,14 @@ final class FairWorkers implements AutoCloseable {
      *
      * @throws RejectedExecutionException if the pool is closed
      */
-    synchronized void execute(String user, Runnable task) {
+    void execute(String user, Runnable task) {
+        execute(user, threadsPerUser, task);
+    }
+
+    /** Does the same for a user that may have only {@code limit} tasks in the pool, at every call. */
+    synchronized void execute(String user, int limit, Runnable task) {
         Tasks tasks = byUser.computeIfAbsent(user, absent -> new Tasks());
-        if (tasks.inPool == threadsPerUser) {
+        if (tasks.inPool == limit) {
             tasks.waiting.add(task);
             return;
         }
@@ -44,16 +49,16 @@ final class FairWorkers implements AutoCloseable {
             try {
                 task.run();
             } finally {
-                finished(user, tasks);
+                finished(user, limit, tasks);
             }
         });
         tasks.inPool++;
     }
 
-    private synchronized void finished(String user, Tasks tasks) {
+    private synchronized void finished(String user, int limit, Tasks tasks) {
         tasks.inPool--;
         if (!tasks.waiting.isEmpty() && !pool.isShutdown()) {
-            execute(user, tasks.waiting.remove());
+            execute(user, limit, tasks.waiting.remove());
         } else if (tasks.inPool == 0) {
             byUser.remove(user);
         }

@@ -470,10 +470,10 @@ final class FilterRegistry {
         requestResolution(n, builder);
     }
 
-    private static void requestResolution(Neighborhood n, DecisionBuilder builder) {
+    private void requestResolution(Neighborhood n, DecisionBuilder builder) {
         n.since.clear();
         UnknownReferences unknown = n.isHeld() ? UnknownReferences.LEAVE_OUT : UnknownReferences.REFUSE;
-        builder.resolutions.add(new Resolve(n.id, n.descriptor, unknown));
+        builder.resolutions.add(new Resolve(n.id, n.descriptor, unknown, refreshes.isRunning(n.id)));
     }
 
     private void accept(Neighborhood n, ActivationRequest request, Outcome outcome, DecisionBuilder builder) {

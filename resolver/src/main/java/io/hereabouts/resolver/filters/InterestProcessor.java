@@ -325,7 +325,7 @@ public final class InterestProcessor implements FilterListener {
         writer.perform(decision, epoch.offsets(), epoch::fail, unsent::add);
         for (Decision.Resolve resolve : decision.resolutions()) {
             try {
-                resolutions.execute(user, () -> resolve(resolve));
+                resolutions.execute(user, resolve, () -> resolve(resolve));
             } catch (RejectedExecutionException e) {
                 epoch.fail(e);
             }

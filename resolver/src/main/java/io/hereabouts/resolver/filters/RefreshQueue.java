@@ -91,6 +91,10 @@ final class RefreshQueue {
         return id;
     }
 
+    boolean isRunning(NeighborhoodId id) {
+        return running.contains(id);
+    }
+
     private void queueDue(Map<NeighborhoodId, Long> waiting, long now) {
         Iterator<Map.Entry<NeighborhoodId, Long>> soonest = waiting.entrySet().iterator();
         while (soonest.hasNext()) {

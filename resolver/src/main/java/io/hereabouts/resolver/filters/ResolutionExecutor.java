@@ -32,6 +32,9 @@ public final class ResolutionExecutor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResolutionExecutor.class);
 
+    /** The user under which all refreshes are scheduled. MQTT allows no such user name. */
+    private static final String REFRESHES = "\0refreshes";
+
     private final WorldModel world;
     private final RecentPositions positions;
     private final FilterBuilder filters;
@@ -84,11 +87,15 @@ public final class ResolutionExecutor implements AutoCloseable {
     }
 
     /**
-     * Runs a task on the pool, taking turns with the tasks of other users. The task is expected to call
-     * {@link #resolve}.
+     * Runs a task on the pool, taking turns with the tasks of other users. The refreshes of all ownership epochs share
+     * the {@link #refreshThreads}. The task is expected to call {@link #resolve} with that order.
      */
-    void execute(String user, Runnable task) {
-        workers.execute(user, () -> watchdog.watch(task));
+    void execute(String user, Resolve order, Runnable task) {
+        if (order.isRefresh()) {
+            workers.execute(REFRESHES, refreshThreads(), () -> watchdog.watch(task));
+        } else {
+            workers.execute(user, () -> watchdog.watch(task));
+        }
     }
 
     /** Returns the current world version, or 0 if the world model is unavailable. */

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The procedure that starts an {@link OwnershipEpoch} for gained partitions, or after a failure. It reads the Kafka topic
- * {@code filters} and the assigned partitions of {@code interests}, claims the epoch, and only then writes the records
- * that reconcile the two topics. Must be used on the consumer's thread.
+ * The procedure that starts an {@link OwnershipEpoch} for gained partitions, or after a failure. It reads the Kafka
+ * topic {@code filters} and the assigned partitions of {@code interests}, claims the epoch, and only then writes the
+ * records that reconcile the two topics. Must be used on the consumer's thread.
  */
 public final class StateRestorer {
 

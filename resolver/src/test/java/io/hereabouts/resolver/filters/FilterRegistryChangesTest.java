@@ -49,6 +49,19 @@ class FilterRegistryChangesTest {
     }
 
     @Test
+    void shouldTellRefreshesFromResolutionsForRequests() {
+        Decision joined = registry.join(request(ID, 1), "a");
+        registry.resolved(ID, filter(0, 1), 0);
+
+        Decision changed = registry.changed(change(2, "here"), 0).decision();
+
+        assertThat(joined.resolutions()).extracting(Decision.Resolve::isRefresh).containsExactly(false);
+        assertThat(changed.resolutions())
+                .extracting(Decision.Resolve::isRefresh)
+                .containsExactly(true);
+    }
+
+    @Test
     void shouldMoveSlicesAndInterestsToWhereTheEntitiesAre() {
         touch();
 
