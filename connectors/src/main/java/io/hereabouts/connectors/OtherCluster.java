@@ -42,6 +42,7 @@ public record OtherCluster(
             Map.entry("isolation.level", List.of("read_committed")),
             Map.entry("allow.auto.create.topics", List.of("false")),
             Map.entry("group.protocol", List.of("classic")),
+            Map.entry("heartbeat.interval.ms", List.of()),
             Map.entry("key.deserializer", List.of()),
             Map.entry("value.deserializer", List.of()));
 

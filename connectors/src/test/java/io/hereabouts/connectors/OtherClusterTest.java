@@ -36,6 +36,16 @@ class OtherClusterTest {
     }
 
     @Test
+    void shouldWarnThatHeartbeatsFollowFromTheSessionTimeout() throws IOException {
+        OtherCluster cluster = read("bootstrap.servers=b:1", "session.timeout.ms=4000", "heartbeat.interval.ms=900");
+
+        assertThat(warnings).singleElement().asString().startsWith("heartbeat.interval.ms is ignored");
+        assertThat(cluster.connection().groupConsumer("c", "g"))
+                .containsEntry("session.timeout.ms", 4000)
+                .containsEntry("heartbeat.interval.ms", 400);
+    }
+
+    @Test
     void shouldPreferOtherPropertiesToTheDefaults() throws IOException {
         OtherCluster cluster = read("bootstrap.servers=b:1", "batch.size=9", "client.id=mine", "group.id=g ");
 

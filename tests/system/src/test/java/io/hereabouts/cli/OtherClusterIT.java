@@ -249,7 +249,6 @@ class OtherClusterIT {
                         bootstrap.servers=%s
                         group.id=from-the-file
                         session.timeout.ms=4000
-                        heartbeat.interval.ms=500
                         max.request.size=140000
                         batch.size=2000
                         acks=0

@@ -107,8 +107,10 @@ final class KafkaSource implements Connector, TopicFollower.Task {
             throws InvalidSettingsException, InterruptedException {
         String topic = config.topic().name();
         String group = config.topic().cluster() == null ? topics.sourceGroups(topic) + config.id() : config.id();
-        Map<String, Object> consumer = SessionTimeout.forFailover(cluster.connection())
-                .groupConsumer(OtherMappings.clientId(config.mapping()), group);
+        KafkaConnection connection = config.topic().cluster() == null
+                ? SessionTimeout.forFailover(cluster.connection())
+                : SessionTimeout.forFailover(cluster.connection(), "session.timeout.ms in the file of --cluster");
+        Map<String, Object> consumer = connection.groupConsumer(OtherMappings.clientId(config.mapping()), group);
         if (config.rate() > 0) {
             consumer.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Math.min(config.rate(), MAX_PACED_BATCH));
         }

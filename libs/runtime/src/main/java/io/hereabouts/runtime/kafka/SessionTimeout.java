@@ -2,6 +2,7 @@ package io.hereabouts.runtime.kafka;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +27,17 @@ public final class SessionTimeout {
     private static final Logger LOG = LoggerFactory.getLogger(SessionTimeout.class);
 
     private static final String KEY = "consumer." + ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG;
-    private static final String SETTING = "kafka.settings." + KEY;
+    static final String SETTING = "kafka.settings." + KEY;
     private static final String BROKER_MINIMUM = "group.min.session.timeout.ms";
 
     /** The timeout of a process that has no successor, as {@code up}, and so gains nothing from quick heartbeats. */
     private static final Duration WITHOUT_FAILOVER = Duration.ofSeconds(10);
 
     private static final Duration FOR_FAILOVER = Duration.ofSeconds(3);
-    private static final Duration KAFKAS_DEFAULT_MINIMUM = Duration.ofSeconds(6);
+
+    /** Is above Kafka's default of 6 s, because Kafka refuses every process if the hidden minimum is higher. */
+    private static final Duration ASSUMED_MINIMUM = Duration.ofSeconds(10);
+
     private static final int DESCRIBE_TIMEOUT_MILLIS = 15_000;
 
     private SessionTimeout() {}
@@ -44,7 +48,7 @@ public final class SessionTimeout {
      * @throws IllegalArgumentException if the setting is not a number of at least 1000
      */
     public static Duration of(KafkaConnection kafka) {
-        return configured(kafka).orElse(WITHOUT_FAILOVER);
+        return configured(kafka, SETTING).orElse(WITHOUT_FAILOVER);
     }
 
     /** Returns the settings for a member of a consumer group. They must override the settings of the user. */
@@ -61,26 +65,35 @@ public final class SessionTimeout {
     /**
      * Returns the connection for a process from which others can take over. Unless the user has set a session timeout,
      * the result has one of 3 s, or the minimum of the brokers if that is longer. A broker that does not tell its
-     * minimum, for example because of the ACLs, is taken to have Kafka's default of 6 s. Blocks for requests to Kafka.
+     * minimum, for example because of the ACLs, is taken to have one of 10 s. Blocks for requests to Kafka.
      *
      * @throws IllegalArgumentException if the user has set a session timeout that a broker is known to refuse
      */
     public static KafkaConnection forFailover(KafkaConnection kafka) throws InterruptedException {
-        return forFailover(kafka, minimumsOfBrokers(kafka));
+        return forFailover(kafka, SETTING);
     }
 
-    static KafkaConnection forFailover(KafkaConnection kafka, List<Optional<Duration>> minimums) {
-        Optional<Duration> configured = configured(kafka);
+    /**
+     * Does the same as {@link #forFailover(KafkaConnection)} for a connection that is not from {@code kafka.settings}.
+     *
+     * @param setting the name under which the user sets the session timeout, for errors
+     */
+    public static KafkaConnection forFailover(KafkaConnection kafka, String setting) throws InterruptedException {
+        return forFailover(kafka, setting, minimumsOfBrokers(kafka));
+    }
+
+    static KafkaConnection forFailover(KafkaConnection kafka, String setting, List<Optional<Duration>> minimums) {
+        Optional<Duration> configured = configured(kafka, setting);
         Duration timeout = configured.orElse(FOR_FAILOVER);
         for (Optional<Duration> known : minimums) {
-            Duration minimum = known.orElse(KAFKAS_DEFAULT_MINIMUM);
+            Duration minimum = known.orElse(ASSUMED_MINIMUM);
             if (minimum.compareTo(timeout) <= 0) {
                 continue;
             }
             if (configured.isEmpty()) {
                 timeout = minimum;
             } else if (known.isPresent()) {
-                throw new IllegalArgumentException(SETTING + " is " + timeout.toMillis() + ", but Kafka's "
+                throw new IllegalArgumentException(setting + " is " + timeout.toMillis() + ", but Kafka's "
                         + BROKER_MINIMUM + " is " + minimum.toMillis() + "; remove the setting, or lower Kafka's");
             }
         }
@@ -97,27 +110,36 @@ public final class SessionTimeout {
                     .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
                     .toList();
             var options = new DescribeConfigsOptions().timeoutMs(DESCRIBE_TIMEOUT_MILLIS);
-            List<Optional<Duration>> minimums = new ArrayList<>();
-            for (KafkaFuture<Config> config :
-                    admin.describeConfigs(brokers, options).values().values()) {
-                minimums.add(Optional.ofNullable(config.get().get(BROKER_MINIMUM))
-                        .map(ConfigEntry::value)
-                        .flatMap(SessionTimeout::parseMillis));
-            }
-            return minimums;
+            return minimumsIn(admin.describeConfigs(brokers, options).values().values());
         } catch (ExecutionException e) {
-            LOG.debug("Cannot read Kafka's {}: {}", BROKER_MINIMUM, e.getMessage());
+            LOG.debug("Cannot list Kafka's brokers: {}", e.getMessage());
             return List.of(Optional.empty());
         }
     }
 
+    /** Returns the minimum of each broker, which is empty if that broker does not tell it. */
+    static List<Optional<Duration>> minimumsIn(Collection<KafkaFuture<Config>> answers) throws InterruptedException {
+        List<Optional<Duration>> minimums = new ArrayList<>();
+        for (KafkaFuture<Config> answer : answers) {
+            try {
+                minimums.add(Optional.ofNullable(answer.get().get(BROKER_MINIMUM))
+                        .map(ConfigEntry::value)
+                        .flatMap(SessionTimeout::parseMillis));
+            } catch (ExecutionException e) {
+                LOG.debug("Cannot read the {} of a broker: {}", BROKER_MINIMUM, e.getMessage());
+                minimums.add(Optional.empty());
+            }
+        }
+        return minimums;
+    }
+
     /** Ignores the key without {@code consumer.}, because the sample settings of providers have 45 s there. */
-    private static Optional<Duration> configured(KafkaConnection kafka) {
+    private static Optional<Duration> configured(KafkaConnection kafka, String setting) {
         return Optional.ofNullable(kafka.settings().get(KEY))
                 .map(text -> parseMillis(text)
                         .filter(timeout -> timeout.toSeconds() >= 1)
                         .orElseThrow(() -> new IllegalArgumentException(
-                                SETTING + " is '" + text + "', expected at least 1000 milliseconds")));
+                                setting + " is '" + text + "', expected at least 1000 milliseconds")));
     }
 
     private static Optional<Duration> parseMillis(String text) {

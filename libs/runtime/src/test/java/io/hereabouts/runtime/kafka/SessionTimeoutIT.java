@@ -19,13 +19,13 @@ class SessionTimeoutIT {
     }
 
     @Test
-    void shouldAssumeKafkasDefaultIfTheServiceDoesNotDescribeItsBrokers() throws Exception {
+    void shouldKeepTenSecondsIfTheServiceDoesNotDescribeItsBrokers() throws Exception {
         try (TestKafka broker = TestKafka.shared();
                 KafkaProxy proxy = KafkaProxy.before(broker, (request, connection) -> connection.forward(request))) {
             proxy.hide(ApiKeys.DESCRIBE_CONFIGS);
             KafkaConnection kafka = new KafkaConnection(proxy.bootstrapServers(), TestKafka.CLIENT_SETTINGS);
 
-            assertThat(SessionTimeout.of(SessionTimeout.forFailover(kafka))).hasSeconds(6);
+            assertThat(SessionTimeout.of(SessionTimeout.forFailover(kafka))).hasSeconds(10);
         }
     }
 }

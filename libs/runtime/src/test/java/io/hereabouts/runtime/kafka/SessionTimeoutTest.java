@@ -7,7 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,8 +29,28 @@ class SessionTimeoutTest {
     }
 
     @Test
-    void shouldAssumeKafkasDefaultIfABrokerHidesItsMinimum() {
-        assertThat(chosen(DEFAULTS, List.of(seconds(1), HIDDEN))).hasSeconds(6);
+    void shouldKeepTenSecondsIfABrokerHidesItsMinimum() {
+        assertThat(chosen(DEFAULTS, List.of(seconds(1), HIDDEN))).hasSeconds(10);
+    }
+
+    @Test
+    void shouldKeepTheMinimumsOfTheOtherBrokersIfOneIsSilent() throws InterruptedException {
+        KafkaFuture<Config> answer = KafkaFuture.completedFuture(
+                new Config(List.of(new ConfigEntry("group.min.session.timeout.ms", "20000"))));
+        KafkaFuture<Config> silence = answer.thenApply(_ -> {
+            throw new TimeoutException("no answer");
+        });
+
+        assertThat(chosen(DEFAULTS, SessionTimeout.minimumsIn(List.of(silence, answer))))
+                .hasSeconds(20);
+    }
+
+    @Test
+    void shouldNameTheSettingAsTheUserHasWrittenIt() {
+        for (String refused : List.of("3s", "2000")) {
+            assertThatThrownBy(() -> SessionTimeout.forFailover(with(refused), "its name", List.of(seconds(6))))
+                    .hasMessageStartingWith("its name is ");
+        }
     }
 
     @Test
@@ -67,7 +91,7 @@ class SessionTimeoutTest {
     }
 
     private static Duration chosen(KafkaConnection kafka, List<Optional<Duration>> minimums) {
-        return SessionTimeout.of(SessionTimeout.forFailover(kafka, minimums));
+        return SessionTimeout.of(SessionTimeout.forFailover(kafka, SessionTimeout.SETTING, minimums));
     }
 
     private static Optional<Duration> seconds(int seconds) {
