@@ -96,8 +96,8 @@ record KafkaPlan(List<Topic> topics, String principal, List<Acl> acls) {
                 "cluster",
                 "literal",
                 "kafka-cluster",
-                List.of("Describe"),
-                "Edges and sources read the free disk space, to stop publishers before a disk is full."));
+                List.of("Describe", "DescribeConfigs"),
+                "Processes read the free disk space, and the shortest session timeout that the brokers allow."));
         for (String internal : DurableTopics.INTERNAL) {
             acls.add(Acl.topic(
                     internal,

@@ -29,7 +29,7 @@ class StrimziUserTest {
                 .contains(
                         "{'resource':{'type':'transactionalId','name':'hereabouts.','patternType':'prefix'},"
                                 + "'operations':['Write','Describe']}",
-                        "{'resource':{'type':'cluster'},'operations':['Describe']}",
+                        "{'resource':{'type':'cluster'},'operations':['Describe','DescribeConfigs']}",
                         "{'resource':{'type':'topic','name':'123','patternType':'literal'},"
                                 + "'operations':['Write','Describe','DescribeConfigs']}");
     }

@@ -26,7 +26,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -95,14 +94,31 @@ class KafkaServicesIT {
                 answer -> answer.transactionStates()
                         .forEach(state -> state.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code())));
         proxy.rewrite(
-                IncrementalAlterConfigsResponseData.class,
-                answer -> answer.responses()
+                CreateTopicsResponseData.class,
+                answer -> answer.topics().stream()
+                        .filter(topic -> topic.configs().stream()
+                                .anyMatch(setting -> setting.name().equals("max.message.bytes")
+                                        && TopicCatalogue.CLOSED_BYTES.equals(setting.value())))
                         .forEach(topic ->
                                 topic.setErrorCode(Errors.INVALID_CONFIG.code()).setErrorMessage("too low")));
 
         assertThat(doctor())
                 .containsPattern("WARNING +acls .*WRITE on the transactional id " + topics.prefix() + "world;")
                 .containsPattern("hint +expansion .*max.message.bytes=1 .*too low");
+    }
+
+    @Test
+    void shouldNotBlameTheSettingOfAnExpansionIfKafkaRefusesEveryNewTopic() throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(connection, topics)) {
+            admin.create(topics.fixed());
+        }
+        proxy.rewrite(
+                CreateTopicsResponseData.class,
+                answer -> answer.topics()
+                        .forEach(topic -> topic.setErrorCode(Errors.POLICY_VIOLATION.code())
+                                .setErrorMessage("bad name")));
+
+        assertThat(doctor()).containsPattern("expansion +not checked, .*bad name");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.hereabouts.cluster.lease.RemovalPhase;
 import io.hereabouts.model.interest.EdgeId;
 import io.hereabouts.runtime.kafka.Changelogs;
 import io.hereabouts.runtime.kafka.KafkaConnection;
+import io.hereabouts.runtime.kafka.SessionTimeout;
 import io.hereabouts.runtime.ops.OpsEndpoint;
 import io.hereabouts.runtime.ops.Started;
 import io.hereabouts.runtime.settings.Settings;
@@ -64,8 +65,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every feature that uses Kafka on a {@link RestrictedKafka}. Its Kafka topics and ACLs are exactly those that {@code topics
- * plan} prints, so the system may not create topics.
+ * Runs every feature that uses Kafka on a {@link RestrictedKafka}. Its Kafka topics and ACLs are exactly those that
+ * {@code topics plan} prints, so the system may not create topics.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -146,7 +147,19 @@ class RestrictedKafkaIT {
                 .doesNotContain("not checked");
         assertThat(succeed("doctor -p " + stack.mqttPort()))
                 .containsPattern("ok +topics +21 exist")
-                .doesNotContain("allow Describe on the cluster", "this Kafka user lacks", "cannot add partitions");
+                .containsPattern("expansion +not checked, because this Kafka user may not create topics")
+                .doesNotContain("allow Describe on the cluster", "this Kafka user lacks");
+        assertThat(run(kafka.asTeam(), "doctor -p " + stack.mqttPort()).out())
+                .containsPattern("ok +topics +21 exist")
+                .doesNotContainPattern(" expansion +(not checked|'topics expand')");
+    }
+
+    /** The broker has Kafka's default minimum. If the ACLs hid it, the timeout would be 10 s. */
+    @Test
+    @Order(2)
+    void shouldChooseTheShortestSessionTimeoutThatTheBrokerAllows() throws Exception {
+        assertThat(SessionTimeout.of(SessionTimeout.forFailover(stack.wiring().kafka())))
+                .hasSeconds(6);
     }
 
     @Test
