@@ -95,6 +95,8 @@ class ComposeIT {
         cli("world", "generate");
         Map<String, String> settings = new HashMap<>(addresses);
         settings.put("data", directory.resolve("data").toString());
+        // A pause of the busy machine must not cause a failover.
+        settings.put("kafka.settings.consumer.session.timeout.ms", "10000");
         for (String service : List.of("resolver", "router", "tracker")) {
             started.add(Component.start(
                     Component.Kind.valueOf(command(service).toUpperCase(Locale.ROOT)),

@@ -403,6 +403,8 @@ class DoctorIT {
                 "edge.subscribe-timeout", "5s",
                 "mqtt.port", "0",
                 "http.port", "0"));
+        // A pause of the busy machine must not cause a failover.
+        settings.put("kafka.settings.consumer.session.timeout.ms", "10000");
         settings.putAll(otherSettings);
         return Component.start(kind, Settings.load(Optional.empty(), settings, Map.of()), System.err::println);
     }

@@ -105,6 +105,9 @@ class ExistingTopicsIT {
                         kafka.bootstrapServers(),
                         "topics.prefix",
                         kafka.prefix(),
+                        // A pause of the busy machine must not cause a failover.
+                        "kafka.settings.consumer.session.timeout.ms",
+                        "10000",
                         "data",
                         data.toString(),
                         "mqtt.port",

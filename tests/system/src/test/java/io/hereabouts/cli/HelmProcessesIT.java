@@ -273,8 +273,11 @@ class HelmProcessesIT {
     private void startKafka() throws Exception {
         Path keys = Files.createDirectory(directory.resolve("kafka-keys"));
         KafkaSecurity security = KafkaSecurity.make(keys);
-        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(
-                directory.resolve("kafka"), 0, broker -> broker.putAll(security.brokerSettings())));
+        EmbeddedKafka kafka = started.add(EmbeddedKafka.launch(directory.resolve("kafka"), 0, broker -> {
+            broker.putAll(security.brokerSettings());
+            // A pause of the busy machine must not cause a failover.
+            broker.put("group.min.session.timeout.ms", "10000");
+        }));
         Path certificate =
                 Path.of(Objects.requireNonNull(security.brokerSettings().get("ssl.truststore.location")));
         String client =

@@ -227,6 +227,8 @@ class HelpExamplesIT {
                 "HEREABOUTS_DATA", "cluster",
                 "HEREABOUTS_MQTT_PORT", String.valueOf(Ports.free()),
                 "HEREABOUTS_CONSOLE_PORT", "0"));
+        // A pause of the busy machine must not cause a failover.
+        environment.put("HEREABOUTS_KAFKA_SETTINGS_CONSUMER_SESSION_TIMEOUT_MS", "10000");
         hosts.put("edge-1:1883", "127.0.0.1:" + environment.get("HEREABOUTS_MQTT_PORT"));
         run("topics plan", "#!/bin/sh");
         run("topics init", "created cluster.publications");
