@@ -280,7 +280,7 @@ public final class ReplayCommand implements Callable<Integer> {
             if (isGuessed()) {
                 compareWithEarlierReplays(config, Settings.kafka(settings), topics);
             }
-            PublicationSink sink = KafkaPublicationSink.openLikeEdge(Settings.kafka(settings), topics, names());
+            PublicationSink sink = KafkaPublicationSink.openForReplay(Settings.kafka(settings), topics, names());
             PrintWriter err = spec.commandLine().getErr();
             return new EntityCheckingSink(sink, Settings.kafka(settings), topics, warning -> {
                 err.println("warning: " + warning);

@@ -255,7 +255,7 @@ final class PublishHandler implements PublishIntake {
         publishing.checkAvailable(clearing.message().qos());
         Publication empty = reader.record(clearing, new Placement(null, /* byRule= */ false, null));
         List<RetainedKey> keys = replacedBy(clearing, empty);
-        return keys.isEmpty()
+        return keys.isEmpty() || publishing.isOutdatedReplay(keys.get(0).entity(), empty, keys)
                 ? DONE
                 : write(packetId, clearing.message(), keys.get(0).entity(), empty, keys.subList(1, keys.size()));
     }
@@ -321,7 +321,7 @@ final class PublishHandler implements PublishIntake {
         Publication publication = reader.record(
                 authorized, position == null ? own.withFallbackLocation(fallbackLocation(authorized, isEntity)) : own);
         CompletableFuture<Void> stored =
-                write.of(publishing.retainedUnlessOutdatedReplay(authorized.key(), publication));
+                authorized.isReplayed() ? writeReplayed(authorized, publication, write) : write.of(publication);
         if (position != null && Keys.isEntity(authorized.key())) {
             publishing.places().noteFix(authorized.key(), publication);
         }
@@ -332,6 +332,18 @@ final class PublishHandler implements PublishIntake {
                 ? location.moveWithEntity(authorized.key(), position, publication.getEventTime())
                 : location.move(position);
         return stored.thenCompose(done -> followed).thenCompose(done -> moved);
+    }
+
+    /** Writes a replayed message, but without RETAIN if it would replace a newer live message. */
+    private CompletableFuture<Void> writeReplayed(Authorized authorized, Publication publication, Write write)
+            throws RefusedException {
+        if (!publishing.isOutdatedReplay(authorized.key(), publication, replacedBy(authorized, publication))) {
+            return write.of(publication);
+        }
+        // Subscribers would take an empty message for the clearing of the newer message.
+        return publication.getPayload().hasRemaining()
+                ? write.of(Publication.newBuilder(publication).setRetain(false).build())
+                : DONE;
     }
 
     /** A current position needs no lookup, which spares the edges of a fleet from reading the latest state. */

@@ -217,14 +217,15 @@ final class UplinkIntake implements PublishIntake {
             if (Keys.isEntity(key) && !relayed.getWill()) {
                 publishing.places().noteFix(key, publication);
             }
-            boolean isOutdated = publishing.isOutdatedUpload(key, publication, summary.age(), fieldEdges.now());
+            boolean isOutdated = publishing.isOutdatedUpload(key, publication, summary.age(), fieldEdges.now())
+                    || publishing.isOutdatedReplay(key, publication, List.of());
             if (isOutdated && !publication.getPayload().hasRemaining()) {
                 // Subscribers would take the empty message for the clearing of the newer message.
                 return DONE;
             }
             Publication fitting = isOutdated
                     ? Publication.newBuilder(publication).setRetain(false).build()
-                    : publishing.retainedIfItFits(user, key, publishing.retainedUnlessOutdatedReplay(key, publication));
+                    : publishing.retainedIfItFits(user, key, publication);
             CompletableFuture<Void> written = relayed.getWill()
                     ? publishing.writeWill(user, 1, key, fitting)
                     : publishing.write(user, 1, key, fitting);

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the messages that clients publish, and writes them to Kafka. Thread-safe; no method blocks. */
@@ -66,6 +67,11 @@ public final class Publishing {
 
         Optional<Publication> retainedMessage(RetainedKey key);
 
+        /** Returns when Kafka has appended the retained message, in milliseconds since 1970; empty without Kafka. */
+        default OptionalLong appendedAt(RetainedKey key) {
+            return OptionalLong.empty();
+        }
+
         /** Returns the retained message only if it has a geofence. Called for every publication with RETAIN. */
         Optional<Publication> retainedWithGeofence(RetainedKey key);
 
@@ -79,9 +85,6 @@ public final class Publishing {
 
     /** The estimated memory of a waiting publication, in addition to its content. */
     private static final int WAITING_BYTES = 512;
-
-    /** The difference that synchronized clocks can have. */
-    private static final long MAX_SKEW_MILLIS = 5_000;
 
     private final SharedBudget unstoredQos2 = new SharedBudget(MAX_QOS_2_BYTES);
     private final EdgeMetrics metrics;
@@ -226,16 +229,20 @@ public final class Publishing {
         return Publication.newBuilder(publication).setRetain(false).build();
     }
 
-    /** Returns the publication, but without RETAIN if it is replayed and a newer live message is retained. */
-    public Publication retainedUnlessOutdatedReplay(String key, Publication publication) {
+    /**
+     * Returns whether a replayed publication with RETAIN would replace or clear a newer live message.
+     *
+     * @param replaced the retained messages that it replaces besides the one of its own key
+     */
+    public boolean isOutdatedReplay(String key, Publication publication, List<RetainedKey> replaced) {
         if (!publication.getRetain() || !ReplayedProperty.isIn(publication, names)) {
-            return publication;
+            return false;
         }
-        boolean isOutdated = retained.retainedMessage(new RetainedKey(publication.getTopic(), key))
-                .filter(current -> !ReplayedProperty.isIn(current, names))
-                .filter(live -> EventTimeProperty.timeOf(live, names) > EventTimeProperty.timeOf(publication, names))
-                .isPresent();
-        return isOutdated ? Publication.newBuilder(publication).setRetain(false).build() : publication;
+        long time = EventTimeProperty.timeOf(publication, names);
+        return Stream.concat(Stream.of(new RetainedKey(publication.getTopic(), key)), replaced.stream())
+                .flatMap(each -> retained.retainedMessage(each).stream())
+                .anyMatch(current ->
+                        !ReplayedProperty.isIn(current, names) && EventTimeProperty.timeOf(current, names) > time);
     }
 
     /**
@@ -250,10 +257,14 @@ public final class Publishing {
             return false;
         }
         long time = age.isPresent() ? Math.max(upload.getEventTime(), now - age.getAsLong()) : upload.getEventTime();
-        // A message from the future has come from a clock that is ahead, and must not block later messages.
-        return retained.retainedMessage(new RetainedKey(upload.getTopic(), key))
+        var retainedKey = new RetainedKey(upload.getTopic(), key);
+        // The current message cannot be newer than its record, even if it has come from a clock that is ahead.
+        return retained.retainedMessage(retainedKey)
                 .filter(current -> !current.getEdge().equals(upload.getEdge()))
-                .filter(current -> current.getEventTime() > time && current.getEventTime() <= now + MAX_SKEW_MILLIS)
+                .filter(current -> Math.min(
+                                current.getEventTime(),
+                                retained.appendedAt(retainedKey).orElse(now))
+                        > time)
                 .isPresent();
     }
 

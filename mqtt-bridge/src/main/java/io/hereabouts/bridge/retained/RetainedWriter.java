@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidOffsetException;
@@ -66,6 +67,14 @@ final class RetainedWriter implements Publishing.RetainedSink, KafkaPublicationL
     @Override
     public Optional<Publication> retainedMessage(RetainedKey key) {
         return Optional.ofNullable(table.get(key)).map(Retained::publication);
+    }
+
+    @Override
+    public OptionalLong appendedAt(RetainedKey key) {
+        Retained current = table.get(key);
+        return current == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(current.ref().appendedAt());
     }
 
     @Override

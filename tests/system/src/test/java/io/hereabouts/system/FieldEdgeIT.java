@@ -567,6 +567,46 @@ class FieldEdgeIT {
         await().until(() -> retainedOn(west, topic).equals(List.of("new")));
     }
 
+    @Test
+    void shouldClearARetainedMessageOfAFieldEdgeWhoseClockIsSlightlyAhead() {
+        String topic = stack.name("skew");
+        MqttTestClient relay = connectRelay();
+        upload(relay, forged(topic).setRetain(true).setEdge("ahead").setEventTime(System.currentTimeMillis() + 4_500));
+        await().until(() -> retainedOn(west, topic).equals(List.of("forged")));
+
+        Publication.Builder clearing =
+                forged(topic).setPublicationId("clearing").setRetain(true).setPayload(ByteBuffer.allocate(0));
+        upload(relay, clearing.setUserProperties(RetainedAge.increased(clearing.build(), 0)));
+
+        await().until(() -> retainedOn(west, topic).isEmpty());
+    }
+
+    @Test
+    void shouldNotLetAnOutdatedReplayClearTheMessageOfAnotherKey() {
+        String topic = stack.name("otherkey");
+        MqttTestClient depot = stack.client(west, "depot");
+        MqttTestClient office = stack.subscriber(west, topic);
+        depot.blocking()
+                .publish(MqttPackets.message(topic, QOS_1, "live", "entity", "pirate/1")
+                        .extend()
+                        .retain(true)
+                        .build());
+        await().until(() -> retainedOn(west, topic).equals(List.of("live")));
+
+        for (String payload : List.of("", "replayed")) {
+            depot.blocking()
+                    .publish(MqttPackets.message(
+                                    topic, QOS_1, payload, "replayed", "true", "event-time", "2024-03-01T10:15:00Z")
+                            .extend()
+                            .retain(true)
+                            .build());
+        }
+
+        await().until(() -> office.payloads().contains("replayed"));
+        assertThat(office.payloads()).doesNotContain("");
+        assertThat(retainedOn(west, topic)).containsExactly("live");
+    }
+
     private MqttTestClient connectRelay() {
         return stack.add(MqttTestClient.connected(west, stack.relayId("pirate")));
     }

@@ -28,6 +28,7 @@ import io.hereabouts.schemas.kafka.Partitions;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.mqtt.NewPlace;
+import io.hereabouts.schemas.mqtt.ReplayedProperty;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
 import io.hereabouts.schemas.record.Framing;
 import java.nio.ByteBuffer;
@@ -56,31 +57,70 @@ class KafkaReplayIT {
     private Path directory;
 
     @Test
-    void shouldNotReplaceANewerLiveRetainedMessage() throws Exception {
-        Path file = Files.writeString(directory.resolve("old.csv"), "id,at\na,1709288100000\nb,1709288100000\n");
-        RowMapping mapping = RowMapping.parse("""
-                {"entity": "{/id}", "to": "s", "time": "/at", "time-format": "epoch-millis", "retain": true}""");
+    void shouldNotReplaceOrClearANewerLiveRetainedMessage() throws Exception {
         try (ReplayKafka kafka = new ReplayKafka()) {
-            try (TopicAdmin admin = new TopicAdmin(kafka.connection(), kafka.topics)) {
-                admin.create(kafka.topics.fixed());
+            retainLive(kafka);
+
+            try (var sink =
+                    KafkaPublicationSink.openForReplay(kafka.connection(), kafka.topics, UserPropertyNames.DEFAULT)) {
+                sink.send(EntityId.of("a"), replayedRetained(/* bytes= */ 1));
+                sink.send(EntityId.of("a"), replayedRetained(/* bytes= */ 0));
+                sink.send(EntityId.of("b"), replayedRetained(/* bytes= */ 1));
+                sink.flush();
+                assertThat(sink.acknowledged()).isEqualTo(3);
             }
-            try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics)) {
-                sink.send(EntityId.of("a"), liveRetained(1_709_288_100_001L));
-                sink.send(EntityId.of("b"), liveRetained(1_709_288_099_999L));
+
+            assertThat(retainedEntities(kafka)).containsExactlyInAnyOrder("a", "b", "b");
+            assertThat(kafka.read())
+                    .map(record -> Framing.decode(record.value(), Publication.class)
+                            .getPayload()
+                            .remaining())
+                    .containsExactly(1, 1, 1, 1);
+        }
+    }
+
+    @Test
+    void shouldRetainWhatTheTrackerDerivesFromAReplay() throws Exception {
+        try (ReplayKafka kafka = new ReplayKafka()) {
+            retainLive(kafka);
+
+            try (var sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics)) {
+                sink.send(EntityId.of("a"), replayedRetained(/* bytes= */ 1));
                 sink.flush();
             }
 
-            assertThat(kafka.replay(ReplayConfig.of(List.of(file), mapping), 50).acknowledged())
-                    .isEqualTo(2);
-
-            List<String> retained = new ArrayList<>();
-            TopicReader.readAll(
-                    kafka.connection(),
-                    kafka.topics.retained(),
-                    record -> retained.add(assertDoesNotThrow(() -> RetainedKey.parse(record.key()))
-                            .entity()));
-            assertThat(retained).containsExactlyInAnyOrder("a", "b", "b");
+            assertThat(retainedEntities(kafka)).containsExactlyInAnyOrder("a", "a", "b");
         }
+    }
+
+    /** Retains a message about "a" that is newer than {@link #replayedRetained}, and an older one about "b". */
+    private static void retainLive(ReplayKafka kafka) throws Exception {
+        try (TopicAdmin admin = new TopicAdmin(kafka.connection(), kafka.topics)) {
+            admin.create(kafka.topics.fixed());
+        }
+        try (KafkaPublicationSink sink = KafkaPublicationSink.open(kafka.connection(), kafka.topics)) {
+            sink.send(EntityId.of("a"), liveRetained(1_709_288_100_001L));
+            sink.send(EntityId.of("b"), liveRetained(1_709_288_099_999L));
+            sink.flush();
+        }
+    }
+
+    private static List<String> retainedEntities(ReplayKafka kafka) {
+        List<String> retained = new ArrayList<>();
+        TopicReader.readAll(
+                kafka.connection(),
+                kafka.topics.retained(),
+                record -> retained.add(assertDoesNotThrow(() -> RetainedKey.parse(record.key()))
+                        .entity()));
+        return retained;
+    }
+
+    private static Publication replayedRetained(int bytes) {
+        return Publication.newBuilder(liveRetained(1_709_288_100_000L))
+                .setEdge("")
+                .setUserProperties(List.of(ReplayedProperty.mark(UserPropertyNames.DEFAULT)))
+                .setPayload(ByteBuffer.allocate(bytes))
+                .build();
     }
 
     private static Publication liveRetained(long time) {

@@ -65,7 +65,7 @@ public final class KafkaPublicationSink implements PublicationSink {
     private final GenerationsTopic generations;
     private final ReplayThrottle throttle;
     private final @Nullable LazyPlaces places;
-    private final LiveRetainedTimes live;
+    private final @Nullable LiveRetainedTimes live;
     private final @Nullable OldPlaces oldPlaces;
     private final int inFlight;
     private final Semaphore permits;
@@ -82,7 +82,7 @@ public final class KafkaPublicationSink implements PublicationSink {
             ReplayThrottle throttle,
             TopicCatalogue topics,
             @Nullable LazyPlaces places,
-            LiveRetainedTimes live,
+            @Nullable LiveRetainedTimes live,
             @Nullable OldPlaces oldPlaces,
             Supplier<Optional<String>> fullDisk,
             int inFlight) {
@@ -109,7 +109,14 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink open(
             KafkaConnection kafka, TopicCatalogue topics, int inFlight, Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, /* names= */ null, /* tellsOldPlaces= */ false, inFlight, deliveryTimeout);
+        return open(
+                kafka,
+                topics,
+                /* names= */ null,
+                /* tellsOldPlaces= */ false,
+                /* live= */ null,
+                inFlight,
+                deliveryTimeout);
     }
 
     /** @param names null unless the sink {@linkplain #openLikeEdge works like an edge} */
@@ -118,6 +125,7 @@ public final class KafkaPublicationSink implements PublicationSink {
             TopicCatalogue topics,
             @Nullable UserPropertyNames names,
             boolean tellsOldPlaces,
+            @Nullable LiveRetainedTimes live,
             int inFlight,
             Duration deliveryTimeout)
             throws SinkFailedException, InterruptedException {
@@ -145,8 +153,6 @@ public final class KafkaPublicationSink implements PublicationSink {
             Supplier<Optional<String>> fullDisk = names != null
                     ? started.add(KafkaDisks.watch(kafka, "hereabouts-replay-disks", topics, line -> {}))::full
                     : Optional::empty;
-            var live =
-                    new LiveRetainedTimes(kafka, topics.retained(), names == null ? UserPropertyNames.DEFAULT : names);
             OldPlaces oldPlaces = names != null && tellsOldPlaces
                     ? started.add(new OldPlaces(kafka, topics.retained(), names))
                     : null;
@@ -181,14 +187,39 @@ public final class KafkaPublicationSink implements PublicationSink {
     public static KafkaPublicationSink openLikeEdge(
             KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, names, /* tellsOldPlaces= */ true, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(
+                kafka,
+                topics,
+                names,
+                /* tellsOldPlaces= */ true,
+                /* live= */ null,
+                DEFAULT_IN_FLIGHT,
+                Duration.ofSeconds(30));
+    }
+
+    /**
+     * Connects like {@link #openLikeEdge} for one replay, which leaves newer live retained messages alone. The sink reads
+     * their {@linkplain LiveRetainedTimes times} only once, so it must not be long-lived.
+     */
+    public static KafkaPublicationSink openForReplay(
+            KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
+            throws SinkFailedException, InterruptedException {
+        var live = new LiveRetainedTimes(kafka, topics.retained(), names);
+        return open(kafka, topics, names, /* tellsOldPlaces= */ true, live, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
     }
 
     /** Connects like {@link #openLikeEdge} for a feed, which knows the old places of its items itself. */
     public static KafkaPublicationSink openForFeed(
             KafkaConnection kafka, TopicCatalogue topics, UserPropertyNames names)
             throws SinkFailedException, InterruptedException {
-        return open(kafka, topics, names, /* tellsOldPlaces= */ false, DEFAULT_IN_FLIGHT, Duration.ofSeconds(30));
+        return open(
+                kafka,
+                topics,
+                names,
+                /* tellsOldPlaces= */ false,
+                /* live= */ null,
+                DEFAULT_IN_FLIGHT,
+                Duration.ofSeconds(30));
     }
 
     private static TopicCatalogue currentCatalogue(KafkaConnection kafka, TopicCatalogue topics)
@@ -229,7 +260,14 @@ public final class KafkaPublicationSink implements PublicationSink {
         Optional<Publication> forOldPlace = Optional.empty();
         try {
             located = places == null ? publication : places.locate(entity.value(), publication);
-            located = live.retainedUnlessOutdated(entity.value(), located);
+            if (live != null && live.isOutdated(entity.value(), located)) {
+                if (!located.getPayload().hasRemaining()) {
+                    // Subscribers would take the empty message for the clearing of the newer message.
+                    acknowledged.incrementAndGet();
+                    return;
+                }
+                located = Publication.newBuilder(located).setRetain(false).build();
+            }
             forOldPlace = oldPlaces == null ? forOldPlace : oldPlaces.leftBy(entity.value(), located);
         } catch (InterruptException e) {
             throw interrupted(e);

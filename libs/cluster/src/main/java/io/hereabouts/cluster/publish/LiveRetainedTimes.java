@@ -32,10 +32,10 @@ final class LiveRetainedTimes {
         this.names = names;
     }
 
-    /** Returns the publication, but without RETAIN if it is replayed and a newer live message is retained. */
-    Publication retainedUnlessOutdated(String entity, Publication publication) {
+    /** Returns whether the publication is replayed with RETAIN, and a newer live message is retained. */
+    boolean isOutdated(String entity, Publication publication) {
         if (!publication.getRetain() || !ReplayedProperty.isIn(publication, names)) {
-            return publication;
+            return false;
         }
         if (byKey == null) {
             Map<ByteBuffer, Long> times = new HashMap<>();
@@ -43,9 +43,7 @@ final class LiveRetainedTimes {
             byKey = times;
         }
         Long live = byKey.get(ByteBuffer.wrap(new RetainedKey(publication.getTopic(), entity).bytes()));
-        return live != null && live > EventTimeProperty.timeOf(publication, names)
-                ? Publication.newBuilder(publication).setRetain(false).build()
-                : publication;
+        return live != null && live > EventTimeProperty.timeOf(publication, names);
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record, Map<ByteBuffer, Long> times) {
