@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 
 /** The command {@code perf edits}. The 1,200 edits of a measurement are enough to include one rebuild of each index. */
-@Command(name = "edits", description = "Measures the CPU time of one new site in a small and in a large world model.")
+@Command(
+        name = "edits",
+        description = "Measures the CPU time of one new site in a small and in a large world model.",
+        footer = "hereabouts perf edits")
 public final class EditBenchmark extends Benchmark {
     private static final String RULES = "collections: {c: {geofences: {stages: [{categories: [site]}]}, distance: 50}}";
 
