@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The places of the retained messages with a geofence, from which a replay or a source makes the empty publication for
- * a {@link NewPlace}. The Kafka topic {@code retained} is followed from the first publication with RETAIN on, and is
- * read to its end once for each batch. Not thread-safe.
+ * a {@link NewPlace}. The Kafka topic {@code retained} is followed from the first publication with RETAIN that has
+ * a geofence or clears a message, and is then read to its end once for each batch. Not thread-safe.
  */
 final class OldPlaces implements AutoCloseable {
 
@@ -47,7 +47,8 @@ final class OldPlaces implements AutoCloseable {
 
     /** Notes a publication, and returns the empty publication that must precede it, if it leaves an area. */
     Optional<Publication> leftBy(String entity, Publication next) {
-        if (!next.getRetain()) {
+        boolean needsReader = next.getGeofence() != null || !next.getPayload().hasRemaining();
+        if (!next.getRetain() || (reader == null && !needsReader)) {
             return Optional.empty();
         }
         if (!isCurrent) {
@@ -91,6 +92,11 @@ final class OldPlaces implements AutoCloseable {
 
     private Publication emptyAt(Old old, Publication next) {
         List<UserProperty> properties = old.content().addTo(NewPlace.of(next).toProperties());
+        // The empty message of a replay must not count as live.
+        List<String> copied = List.of(names.replayed(), names.replayId(), names.eventTime());
+        next.getUserProperties().stream()
+                .filter(property -> copied.contains(property.getName()))
+                .forEach(properties::add);
         Publication.Builder empty = PublicationSink.command(next.getPublisher(), next.getTopic(), "")
                 .setPublicationId(Sha256.shortHex(next.getPublicationId() + " old place"))
                 .setQos(next.getQos())
