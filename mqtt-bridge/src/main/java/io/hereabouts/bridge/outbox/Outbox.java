@@ -64,6 +64,9 @@ public final class Outbox {
     @Nullable
     StoredRetainedGap storedGap;
 
+    /** See {@link #wasServedFor}. */
+    long servedMillis;
+
     /** The user whose share of memory this outbox consumes; null without a security file. */
     @Nullable
     String user;
@@ -498,6 +501,11 @@ public final class Outbox {
      */
     public boolean hasChanged() {
         return changed || events.haveChanged(client);
+    }
+
+    /** Notes for how long the previous edge has kept serving a decoded outbox after it had stored the outbox. */
+    public void wasServedFor(long millis) {
+        servedMillis = millis;
     }
 
     /** Returns whether no offset in the edge's checkpoint can replace the offset in the session's cursor. */

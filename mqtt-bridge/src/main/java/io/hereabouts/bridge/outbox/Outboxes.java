@@ -198,12 +198,15 @@ public final class Outboxes {
         return outbox == null ? new Watermarks() : outbox.progress.seen();
     }
 
-    /** Returns, only once, the retained messages that a session which has just been restored may have missed. */
-    public @Nullable StoredRetainedGap takeRetainedGap(String client) {
+    /**
+     * Returns, only once, the retained messages that a session which has just been restored may have missed. Returns
+     * null if its edge {@linkplain Outbox#wasServedFor has served it} for more than this time after storing the gap.
+     */
+    public @Nullable StoredRetainedGap takeRetainedGap(String client, long maxServedMillis) {
         Outbox outbox = Objects.requireNonNull(byClient.get(client));
         StoredRetainedGap stored = outbox.storedGap;
         outbox.storedGap = null;
-        return stored;
+        return outbox.servedMillis > maxServedMillis ? null : stored;
     }
 
     /**

@@ -61,6 +61,15 @@ final class RetainedFeed {
     /** The limit on the deferred searches between two polls, because all sessions of a failed edge can have one. */
     private static final int MAX_DEFERRED_SEARCHES = 500;
 
+    /** The number of examined messages after which the deferred searches of gaps pause until the next poll. */
+    static final int MAX_EXAMINED_MESSAGES = 50_000;
+
+    /**
+     * The size from which the entry of all members of a neighborhood is not indexed by entity. The index costs memory
+     * for each member, whereas each neighborhood outside the index costs a test for each retained message.
+     */
+    static final int LARGE_NEIGHBORHOOD = 1_000;
+
     private static final Comparator<Retained> BY_POSITION =
             Comparator.comparing(Retained::position, RetainedMessage.SENDING_ORDER);
 
@@ -83,6 +92,9 @@ final class RetainedFeed {
 
     /** The latest entry of each entity into each neighborhood, while its grace period lasts. Keyed by entity id. */
     private final Map<String, Map<NeighborhoodId, Arrival>> arrivalsByEntity = new HashMap<>();
+
+    /** The large neighborhoods all of whose members count as having entered, while that grace period lasts. */
+    private final Map<NeighborhoodId, Arrival> arrivalsOfAll = new HashMap<>();
 
     private final WaitingCandidates waiting = new WaitingCandidates();
 
@@ -187,11 +199,15 @@ final class RetainedFeed {
     }
 
     private void defer(RetainedRequest request) {
-        if (request.gap != null) {
-            deferredGaps.add(request);
-        } else {
+        if (request.gap == null) {
             deferred.put(request.subscription.key(), request);
+        } else if (canMiss(request)) {
+            deferredGaps.add(request);
         }
+    }
+
+    private static boolean canMiss(RetainedRequest request) {
+        return request.gap == null || !request.gap.isEmpty();
     }
 
     private void searchDeferred() {
@@ -205,18 +221,25 @@ final class RetainedFeed {
     }
 
     private void searchDeferredGaps() {
-        for (int i = 0;
-                i < MAX_DEFERRED_SEARCHES && !deferredGaps.isEmpty() && waiting.pairs() < MAX_WAITING_PAIRS;
-                i++) {
+        int examined = 0;
+        for (int i = 0; i < MAX_DEFERRED_SEARCHES && examined < MAX_EXAMINED_MESSAGES; i++) {
+            if (deferredGaps.isEmpty() || waiting.pairs() >= MAX_WAITING_PAIRS) {
+                return;
+            }
             RetainedRequest request = deferredGaps.remove();
-            searchGap(request, Objects.requireNonNull(request.gap));
+            examined += searchGap(request, Objects.requireNonNull(request.gap));
         }
     }
 
-    /** Makes candidates of the messages, and of the ends of messages, that a restored subscription may have missed. */
-    private void searchGap(RetainedRequest request, RetainedGap gap) {
+    /**
+     * Makes candidates of the messages, and of the ends of messages, that a restored subscription may have missed.
+     *
+     * @return the number of messages that were examined
+     */
+    private int searchGap(RetainedRequest request, RetainedGap gap) {
         Watermarks records = gap.bounds.records();
-        Map<RetainedKey, List<Retained>> ended = ends.after(records)
+        List<RecentChanges.Change> recentEnds = ends.after(records).toList();
+        Map<RetainedKey, List<Retained>> ended = recentEnds.stream()
                 .filter(end -> isFor(request.subscription, end.message()) && gap.takes(end.message(), end.version()))
                 .map(RecentChanges.Change::message)
                 .collect(Collectors.groupingBy(Retained::key));
@@ -226,13 +249,16 @@ final class RetainedFeed {
                         last,
                         request,
                         old.stream().filter(Retained::hasGeofence).toList())));
-        Stream<Retained> found = gap.hasEntries() || !changes.isCompleteAfter(records)
-                ? searchAll(request.subscription).stream()
+        Collection<Retained> found = gap.hasEntries() || !changes.isCompleteAfter(records)
+                ? searchAll(request.subscription)
                 : changes.after(records)
                         .flatMap(change ->
-                                Stream.ofNullable(table.get(change.message().key())));
-        found.filter(each -> isFor(request.subscription, each) && gap.takes(each, each.version()))
+                                Stream.ofNullable(table.get(change.message().key())))
+                        .toList();
+        found.stream()
+                .filter(each -> isFor(request.subscription, each) && gap.takes(each, each.version()))
                 .forEach(each -> waiting.add(each, request, List.of()));
+        return recentEnds.size() + found.size();
     }
 
     /** Returns whether a message has been cleared or has left its place within the gap of one of these requests. */
@@ -265,18 +291,23 @@ final class RetainedFeed {
 
     private void beginGracePeriod(RetainedRequest request, long now) {
         recent.add(new Recent(request, now + graceMillis));
-        recentByFilter
-                .computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1))
-                .add(request);
+        if (canMiss(request)) {
+            recentByFilter
+                    .computeIfAbsent(request.subscription.topicFilter(), () -> new ArrayDeque<>(1))
+                    .add(request);
+        }
         recentNeighborhoods.merge(request.subscription.neighborhood(), 1, Integer::sum);
     }
 
     private void endOldestGracePeriod() {
-        Subscription subscription = recent.remove().request().subscription;
-        Deque<RetainedRequest> ofFilter = Objects.requireNonNull(recentByFilter.get(subscription.topicFilter()));
-        ofFilter.remove();
-        if (ofFilter.isEmpty()) {
-            recentByFilter.remove(subscription.topicFilter());
+        RetainedRequest request = recent.remove().request();
+        Subscription subscription = request.subscription;
+        if (canMiss(request)) {
+            Deque<RetainedRequest> ofFilter = Objects.requireNonNull(recentByFilter.get(subscription.topicFilter()));
+            ofFilter.remove();
+            if (ofFilter.isEmpty()) {
+                recentByFilter.remove(subscription.topicFilter());
+            }
         }
         recentNeighborhoods.computeIfPresent(subscription.neighborhood(), (id, count) -> count == 1 ? null : count - 1);
     }
@@ -305,6 +336,11 @@ final class RetainedFeed {
                         || (!replaced.isEmpty() && mayHaveMissed(request, replaced.getFirst(), retained.version()))) {
                     waiting.add(retained, request, replaced);
                 }
+            }
+        });
+        arrivalsOfAll.forEach((neighborhood, arrival) -> {
+            if (members.contains(neighborhood, entity)) {
+                waiting.add(retained, neighborhood, arrival.asOf(), replaced);
             }
         });
         arrivalsByEntity
@@ -389,22 +425,37 @@ final class RetainedFeed {
      * to that neighborhood.
      */
     public void entered(NeighborhoodId neighborhood, Set<String> entities, long now) {
-        Arrival arrival = new Arrival(neighborhood, List.copyOf(entities), searches, now + graceMillis);
+        Arrival arrival = beginArrival(neighborhood, List.copyOf(entities), now);
+        for (String entity : entities) {
+            arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
+            offerMessagesOf(entity, arrival);
+        }
+    }
+
+    private Arrival beginArrival(NeighborhoodId neighborhood, List<String> indexed, long now) {
+        Arrival arrival = new Arrival(neighborhood, indexed, searches, now + graceMillis);
         arrivals.add(arrival);
         if (arrivalCounts.merge(neighborhood, 1, Integer::sum) == 1) {
             entered = null;
         }
-        for (String entity : entities) {
-            arrivalsByEntity.computeIfAbsent(entity, first -> new HashMap<>(2)).put(neighborhood, arrival);
-            for (Retained retained : table.ofEntity(entity)) {
-                waiting.add(retained, neighborhood, arrival.asOf(), List.of());
-            }
+        return arrival;
+    }
+
+    private void offerMessagesOf(String entity, Arrival arrival) {
+        for (Retained retained : table.ofEntity(entity)) {
+            waiting.add(retained, arrival.neighborhood(), arrival.asOf(), List.of());
         }
     }
 
     /** Treats all members of a neighborhood as entities that have just entered it. */
     void enteredByAll(NeighborhoodId neighborhood, long now) {
-        members.slices(neighborhood, any -> true).forEach(entities -> entered(neighborhood, entities, now));
+        if (members.count(neighborhood) < LARGE_NEIGHBORHOOD) {
+            members.slices(neighborhood, any -> true).forEach(entities -> entered(neighborhood, entities, now));
+            return;
+        }
+        Arrival arrival = beginArrival(neighborhood, /* indexed= */ List.of(), now);
+        arrivalsOfAll.put(neighborhood, arrival);
+        members.of(neighborhood).forEach(entity -> offerMessagesOf(entity, arrival));
     }
 
     boolean hasGracePeriodEndingBy(long time) {
@@ -423,6 +474,7 @@ final class RetainedFeed {
                     == null) {
                 entered = null;
             }
+            arrivalsOfAll.computeIfPresent(ended.neighborhood(), (id, last) -> last.until() <= now ? null : last);
             for (String entity : ended.entities()) {
                 arrivalsByEntity.computeIfPresent(entity, (same, ofEntity) -> {
                     ofEntity.computeIfPresent(ended.neighborhood(), (id, last) -> last.until() <= now ? null : last);

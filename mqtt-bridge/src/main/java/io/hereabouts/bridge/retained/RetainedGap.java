@@ -59,6 +59,12 @@ final class RetainedGap {
         return !entered.isEmpty();
     }
 
+    /** Returns whether the gap {@linkplain #takes takes} no message, not even one that is retained later. */
+    boolean isEmpty() {
+        Watermarks published = bounds.published();
+        return published != null && new Watermarks().coversAll(published) && !bounds.hasMoved() && !hasEntries();
+    }
+
     /**
      * Returns whether the subscription may have missed a version of a message, and if so remembers the key.
      *

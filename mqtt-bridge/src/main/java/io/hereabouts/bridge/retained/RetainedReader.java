@@ -32,6 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
@@ -238,7 +239,7 @@ final class RetainedReader {
         if (feed.isWaiting() && now >= candidatesAt) {
             candidatesAt = now + WAITING.toMillis() / 2;
             watermark.refresh(generations.get());
-            for (SourcePosition end : publicationEnds()) {
+            for (SourcePosition end : requestPublicationEnds().await()) {
                 feed.endsAt(end);
                 watermark.endsAt(end);
             }
@@ -250,28 +251,36 @@ final class RetainedReader {
         log.rewrite(writer::rewrite, MONOTONIC.millis());
     }
 
+    private record PendingEnds(Generation generation, Set<TopicPartition> partitions, ListOffsetsResult result) {
+
+        /** Waits for Kafka's answer. A partition without a leader is omitted. */
+        List<SourcePosition> await() throws InterruptedException {
+            List<SourcePosition> positions = new ArrayList<>();
+            for (TopicPartition partition : partitions) {
+                try {
+                    long end = result.partitionResult(partition).get().offset();
+                    positions.add(new SourcePosition(generation.number(), partition.partition(), end));
+                } catch (ExecutionException e) {
+                    LOG.debug("Failed to fetch the end offset of {}: {}", partition, e.toString());
+                }
+            }
+            return positions;
+        }
+    }
+
     /**
-     * Fetches the ends of the partitions of {@code publications}. They show the offsets that a log truncation has
-     * removed, and the publications that a new subscription gets live. A partition without a leader is omitted.
+     * Asks for the ends of the partitions of {@code publications}. They show the offsets that a log truncation has
+     * removed, and the publications that a new subscription gets live.
      */
-    private List<SourcePosition> publicationEnds() throws InterruptedException {
+    private PendingEnds requestPublicationEnds() {
         Generation generation = generations.get().published();
         String topic = config.topics().at(generation).publications();
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
         for (int partition = 0; partition < generation.partitions(); partition++) {
             latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
-        List<SourcePosition> positions = new ArrayList<>();
         var ends = admin.listOffsets(latest, new ListOffsetsOptions().timeoutMs(TRUNCATION_CHECK_MILLIS));
-        for (TopicPartition partition : latest.keySet()) {
-            try {
-                long end = ends.partitionResult(partition).get().offset();
-                positions.add(new SourcePosition(generation.number(), partition.partition(), end));
-            } catch (ExecutionException e) {
-                LOG.debug("Failed to fetch the end offset of {}: {}", partition, e.toString());
-            }
-        }
-        return positions;
+        return new PendingEnds(generation, latest.keySet(), ends);
     }
 
     private List<ConsumerRecord<byte[], byte[]>> nextRecords() {
@@ -338,8 +347,10 @@ final class RetainedReader {
     private final class Kafka implements RetainedLookups.Source {
         @Override
         public Map<TopicPartition, Long> retainedEnds() throws InterruptedException {
-            publicationEnds().forEach(feed::endsAt);
-            return ends(partitions);
+            PendingEnds publications = requestPublicationEnds();
+            Map<TopicPartition, Long> retained = ends(partitions);
+            publications.await().forEach(feed::endsAt);
+            return retained;
         }
 
         @Override

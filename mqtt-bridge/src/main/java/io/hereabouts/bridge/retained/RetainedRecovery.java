@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * and the publications that the session may not have got live. The next edge makes candidates of the records in this
  * {@link RetainedGap}. The gap is normally empty; in doubt, the client gets the current message again.
  *
+ * <p>A gap is stored only with the cursor, which a prompt or idle session rarely writes. A gap is therefore void if its
+ * edge has served the session for a further grace period. It would otherwise include all that the session got since.
+ *
  * <p>Confined to the edge loop.
  */
 final class RetainedRecovery implements MoveListener, DeliveryInterceptor {
@@ -213,7 +216,7 @@ final class RetainedRecovery implements MoveListener, DeliveryInterceptor {
     @Override
     public void restored(String client) {
         moves.restored(client);
-        StoredRetainedGap stored = outboxes.takeRetainedGap(client);
+        StoredRetainedGap stored = outboxes.takeRetainedGap(client, graceMillis);
         if (stored == null) {
             return;
         }

@@ -272,7 +272,9 @@ final class SessionLifecycle {
                     .map(last ->
                             queue.getLagging() ? LogPosition.listed(edge, last) : LogPosition.acknowledged(edge, last))
                     .orElse(null);
-            return deliveries.decode(stored.client(), new StoredOutbox(queue, pages), checkpoint);
+            Outbox outbox = deliveries.decode(stored.client(), new StoredOutbox(queue, pages), checkpoint);
+            outbox.wasServedFor(peers.registry().servedSinceCursor(stored));
+            return outbox;
         } catch (UndecodableException | IllegalArgumentException e) {
             LOG.warn("Ending the session of client {}, which cannot be read: {}", stored.client(), e.getMessage());
             metrics.dropped(DropReason.SESSION_ENDED, 1);

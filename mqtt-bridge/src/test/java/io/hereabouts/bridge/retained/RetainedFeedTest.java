@@ -4,6 +4,7 @@ import static io.hereabouts.bridge.retained.RetainedRecord.kept;
 import static io.hereabouts.bridge.retained.RetainedRecord.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.hereabouts.bridge.delivery.Watermarks;
 import io.hereabouts.bridge.neighborhood.Membership;
 import io.hereabouts.model.neighborhood.NeighborhoodId;
 import io.hereabouts.model.topic.ShareName;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -27,22 +29,25 @@ class RetainedFeedTest {
 
     private static final long GRACE = 1_000;
     private static final NeighborhoodId HERE = NeighborhoodId.of("1".repeat(32));
+    private static final SourcePosition SLICE = new SourcePosition(1, 0, 0);
     private static final Subscription S = subscription("s", "a/+");
     private static final Subscription PLAIN = Subscription.plain("p", SubscribedFilter.parse("#"), options());
 
     private final RetainedTable table = new RetainedTable(1_000_000);
     private final Map<NeighborhoodId, Set<String>> members = new HashMap<>(Map.of(HERE, Set.of("in")));
+    private int membershipTests;
     private final RetainedFeed feed = new RetainedFeed(
             table,
             new Membership() {
                 @Override
                 public boolean contains(NeighborhoodId neighborhood, String entity) {
+                    membershipTests++;
                     return of(neighborhood).contains(entity);
                 }
 
                 @Override
                 public List<Set<String>> slices(NeighborhoodId neighborhood, Predicate<SourcePosition> test) {
-                    return List.of(of(neighborhood));
+                    return test.test(SLICE) ? List.of(of(neighborhood)) : List.of();
                 }
 
                 @Override
@@ -84,6 +89,16 @@ class RetainedFeedTest {
                         CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY)),
                 retained -> false,
                 0);
+    }
+
+    /** Searches the gap of a subscription that has seen no record of {@code retained}, and no entity has entered. */
+    private void restored(String client, boolean hasMoved) {
+        var slices = new Watermarks();
+        slices.advance(SLICE);
+        var bounds = new RetainedGap.Bounds(new Watermarks(), slices, new Watermarks(), hasMoved);
+        var request = new RetainedRequest(subscription(client, "a/+"), new RetainedGap(bounds, false, null, null));
+        var done = CompletableFuture.completedFuture(RetainedLookup.Snapshot.EMPTY);
+        feed.search(new RetainedLookup(List.of(request), false, done), retained -> false, 0);
     }
 
     private List<Long> snapshot(boolean replaces, long routedUpTo) {
@@ -218,6 +233,50 @@ class RetainedFeedTest {
                     .allMatch(candidate -> candidate.requests().size() == clients);
         }
         assertThat(feed.isWaiting()).isFalse();
+    }
+
+    @Test
+    void shouldTestNoMessageForARestoredSubscriptionWithAnEmptyGap() {
+        retain(kept("a/1", "in", 1));
+        restored("c", /* hasMoved= */ false);
+        retain(kept("a/2", "in", 2));
+
+        assertThat(due(9)).isEmpty();
+        assertThat(membershipTests).isZero();
+        assertThat(feed.neighborhoods()).containsExactly(HERE);
+        feed.tick(GRACE);
+        assertThat(feed.neighborhoods()).isEmpty();
+    }
+
+    @Test
+    void shouldPauseTheSearchesOfGapsThatExamineManyMessagesAndFindNone() {
+        int messages = 1_000;
+        IntStream.range(0, messages).forEach(i -> retain(kept("a/" + i, "in", i)));
+        IntStream.range(0, 2 * RetainedFeed.MAX_EXAMINED_MESSAGES / messages)
+                .forEach(i -> restored("c" + i, /* hasMoved= */ true));
+
+        for (int half = 1; half <= 2; half++) {
+            assertThat(due(messages)).isEmpty();
+            assertThat(membershipTests).isEqualTo(half * RetainedFeed.MAX_EXAMINED_MESSAGES);
+        }
+        assertThat(feed.isWaiting()).isFalse();
+    }
+
+    @Test
+    void shouldOfferTheMessagesOfALargeNeighborhoodThatAllMembersHaveEntered() {
+        members.put(
+                HERE,
+                IntStream.range(0, RetainedFeed.LARGE_NEIGHBORHOOD)
+                        .mapToObj(i -> "e" + i)
+                        .collect(Collectors.toSet()));
+        retain(kept("a/1", "e1", 1));
+        feed.enteredByAll(HERE, 0);
+        retain(kept("a/1", "e2", 2));
+        retain(kept("a/1", "outside", 3));
+        feed.tick(GRACE);
+        retain(kept("a/1", "e4", 4));
+
+        assertThat(due(9)).containsExactly("1 []1", "2 []1");
     }
 
     @Test

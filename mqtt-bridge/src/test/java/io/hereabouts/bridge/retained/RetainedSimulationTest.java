@@ -49,6 +49,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -83,12 +84,14 @@ class RetainedSimulationTest {
     private record Stored(
             StoredOutbox outbox,
             boolean isSubscribed,
-            @Nullable Location location) {}
+            @Nullable Location location,
+            long at) {}
 
     private SimulatedCluster cluster = new SimulatedCluster(0);
     private final ReferenceBroker reference = new ReferenceBroker();
     private final List<SimulatedRun> edges = new ArrayList<>();
     private final Map<EdgeId, LogPosition> checkpoints = new HashMap<>();
+    private final Map<EdgeId, Long> checkpointTimes = new HashMap<>();
     private final List<Client> clients = new ArrayList<>();
 
     /** The entities that have left the neighborhood since the last check. */
@@ -126,6 +129,33 @@ class RetainedSimulationTest {
             edges.forEach(this::checkpoint);
         }
         assertThatNewSubscribersAgreeWithTheReference();
+    }
+
+    @Test
+    void shouldRepeatNothingAfterARestartThatAPromptClientGotLongAfterItsCursor() throws UndecodableException {
+        startEdges();
+        SimulatedRun edge = edges.getFirst();
+        var client = new Client(Kind.NEIGHBORHOOD, "state/#", edge);
+        client.subscribe();
+        settle();
+        client.store(/* isPrompt= */ true);
+        cluster.partitions.get(SimulatedCluster.partitionOf("e0")).slices.add(new SimulatedCluster.Slice(Set.of("e0")));
+        settle();
+        publish(
+                edge,
+                "e0",
+                TestPublications.publication("state/0", "", 1, "x")
+                        .setRetain(true)
+                        .setEventTime(cluster.now)
+                        .build());
+        settle();
+        assertThat(client.packets).isEqualTo(1);
+
+        checkpointWithoutCursors(edge);
+        crash(edge);
+        settle();
+
+        assertThat(client.packets).isEqualTo(1);
     }
 
     /** Retains so many messages of another topic name at one end of the road that a search there leaves the loop. */
@@ -294,7 +324,12 @@ class RetainedSimulationTest {
     private void checkpoint(SimulatedRun edge) {
         finishWrites(edge);
         clientsOf(edge).forEach(Client::store);
+        checkpointWithoutCursors(edge);
+    }
+
+    private void checkpointWithoutCursors(SimulatedRun edge) {
         checkpoints.put(edge.id, edge.dispatcher.position());
+        checkpointTimes.put(edge.id, cluster.now);
     }
 
     /** Restarts an edge. Its publishers repeat the messages that it has not acknowledged. */
@@ -368,6 +403,7 @@ class RetainedSimulationTest {
         private final List<Location> visited = new ArrayList<>();
         private final List<String> faults = new ArrayList<>();
         private int unacknowledgedMoves;
+        private int packets;
         private SimulatedRun edge;
         private Outbox outbox;
         private Stored stored;
@@ -402,7 +438,7 @@ class RetainedSimulationTest {
                     new Subscription.Options(1, false, false, 0, null));
             edge.clients.add(id, null, null);
             this.outbox = edge.dispatcher.open(id);
-            this.stored = new Stored(edge.dispatcher.encode(outbox, true, true), false, null);
+            this.stored = new Stored(edge.dispatcher.encode(outbox, true, true), false, null, cluster.now);
             clients.add(this);
             connect();
         }
@@ -434,10 +470,16 @@ class RetainedSimulationTest {
         }
 
         void store() {
+            store(/* isPrompt= */ false);
+        }
+
+        /** @param isPrompt whether a later checkpoint of the edge supersedes the cursor's offset */
+        void store(boolean isPrompt) {
             stored = new Stored(
-                    edge.dispatcher.encode(outbox, true, true),
+                    edge.dispatcher.encode(outbox, !isPrompt, !isPrompt),
                     isSubscribed(),
-                    edge.subscriptions.table().locations().of(id));
+                    edge.subscriptions.table().locations().of(id),
+                    cluster.now);
         }
 
         /** Does what {@code SubscriptionService} does for a SUBSCRIBE. */
@@ -551,6 +593,7 @@ class RetainedSimulationTest {
         }
 
         private void restoreAt(SimulatedRun at) throws UndecodableException {
+            EdgeId previous = edge.id;
             edge = at;
             isRestored = true;
             cluster.trace(id + " is restored at " + at.id);
@@ -561,7 +604,8 @@ class RetainedSimulationTest {
             if (stored.isSubscribed()) {
                 at.subscriptions.restore(subscription, cluster.now);
             }
-            outbox = at.dispatcher.decode(id, stored.outbox(), null);
+            outbox = at.dispatcher.decode(id, stored.outbox(), checkpoints.get(previous));
+            outbox.wasServedFor(checkpointTimes.getOrDefault(previous, 0L) - stored.at());
             at.dispatcher.resume(outbox);
             at.retained.senders.restore(id);
             at.retained.recovery.restored(id);
@@ -598,6 +642,7 @@ class RetainedSimulationTest {
         }
 
         private void receive(Outbound.Publish packet) {
+            packets++;
             unacknowledged.add(packet.packetId());
             Publication publication = packet.message().publication();
             Version version = reference.version(Integer.parseInt(Objects.requireNonNull(publication.getContentType())));

@@ -34,6 +34,9 @@ public final class StoredClaim {
     private final String id;
     private byte @Nullable [] cursor;
 
+    /** The log append time of the cursor, in epoch milliseconds. */
+    long cursorAppendedAt;
+
     /** The parts other than the claim and the cursor, if there are any and {@link Parts} can pack them. */
     private byte @Nullable [] packed;
 

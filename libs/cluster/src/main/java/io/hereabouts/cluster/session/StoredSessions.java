@@ -128,7 +128,7 @@ public final class StoredSessions {
             throws UndecodableException {
         try {
             if (!key.isCheckpoint()) {
-                apply(deduplicate.apply(key), record.value(), observer);
+                apply(deduplicate.apply(key), record, observer);
             } else if (record.value() == null) {
                 checkpoints.remove(key.claim());
             } else {
@@ -181,7 +181,8 @@ public final class StoredSessions {
         return !unreadable.isEmpty();
     }
 
-    private void apply(SessionKey key, byte @Nullable [] value, Observer observer) throws UndecodableException {
+    private void apply(SessionKey key, ConsumerRecord<byte[], byte[]> record, Observer observer)
+            throws UndecodableException {
         String client = deduplicate(key.client());
         boolean isClaim = key.part().equals(SessionKey.CLAIM);
         String ownerBefore = isClaim ? ownerEdge(client) : null;
@@ -190,9 +191,12 @@ public final class StoredSessions {
         Map<String, Long> neededBefore = claim.needs();
         observer.count(claim, key.part(), -1);
         try {
-            claim.apply(key.part(), value);
+            claim.apply(key.part(), record.value());
         } finally {
             observer.count(claim, key.part(), 1);
+        }
+        if (key.part().equals(SessionKey.CURSOR)) {
+            claim.cursorAppendedAt = record.timestamp();
         }
         if (!neededBefore.equals(claim.needs())) {
             countNeeds(neededBefore, -1);
@@ -389,6 +393,17 @@ public final class StoredSessions {
         Checkpoint last = checkpoints.get(stored.edge());
         return Objects.requireNonNullElse(
                 cursor.getDisconnectedAt(), last == null ? now : Math.min(now, last.appendedAt()));
+    }
+
+    /**
+     * Returns for how many milliseconds an edge has kept serving a session after it wrote the session's cursor, by
+     * Kafka's clock. That is the time until the edge's last checkpoint, or 0 if the edge has released the session.
+     */
+    public long servedSinceCursor(StoredClaim stored) {
+        Checkpoint last = checkpoints.get(stored.edge());
+        return last == null || stored.cursor().getReleased()
+                ? 0
+                : Math.max(0, last.appendedAt() - stored.cursorAppendedAt);
     }
 
     /** Returns an unmodifiable live view of the last checkpoint of each edge, keyed by edge id. */

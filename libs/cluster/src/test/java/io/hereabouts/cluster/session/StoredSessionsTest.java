@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StoredSessionsTest {
 
     private final StoredSessions registry = new StoredSessions();
+    private long now;
 
     @Test
     void shouldLetTheLastClaimOwnTheSessionThatIsStoredUnderAnEarlierOne() {
@@ -126,6 +129,28 @@ class StoredSessionsTest {
         assertThat(registry.checkpoints()).isEmpty();
     }
 
+    @Test
+    void shouldMeasureHowLongAnEdgeHasServedASessionSinceItsCursor() {
+        claim("1", null, false, null);
+        now = 1_000;
+        cursor("1", Map.of());
+        StoredClaim stored = registry.find("c", "1").orElseThrow();
+        assertThat(registry.servedSinceCursor(stored)).isZero();
+
+        now = 5_000;
+        write("1", SessionKey.WILL_PREFIX + "w", new byte[1]);
+        var checkpoint = new EdgeCheckpoint(
+                "run", 1L, false, 2L, List.of(), 2L, List.of(), 3L, 0, List.of(), List.of(), List.of());
+        apply(SessionKey.checkpoint("e").bytes(), Framing.encode(checkpoint));
+        assertThat(registry.servedSinceCursor(stored)).isEqualTo(4_000);
+
+        now = 2_000;
+        var released =
+                SessionCursor.newBuilder(stored.cursor()).setReleased(true).build();
+        write("1", SessionKey.CURSOR, Framing.encode(released));
+        assertThat(registry.servedSinceCursor(stored)).isZero();
+    }
+
     private Optional<String> session(String before) {
         return registry.session("c", before).map(StoredClaim::id);
     }
@@ -149,6 +174,17 @@ class StoredSessionsTest {
     }
 
     private Optional<SessionKey> apply(byte[] key, byte @Nullable [] value) {
-        return registry.apply(new ConsumerRecord<>("sessions", 0, 0, key, value));
+        return registry.apply(new ConsumerRecord<>(
+                "sessions",
+                0,
+                0,
+                now,
+                TimestampType.LOG_APPEND_TIME,
+                0,
+                0,
+                key,
+                value,
+                new RecordHeaders(),
+                Optional.empty()));
     }
 }
