@@ -21,8 +21,9 @@ import picocli.CommandLine.Spec;
         name = "chaos",
         description = {
             "Injects faults under load, and accounts for every message.",
-            "Starts Kafka, PostGIS, and two each of resolvers, routers, trackers and edges as processes. The test kills,"
-                    + " pauses and disconnects them while clients publish, and measures how long clients wait."
+            "Starts Kafka, PostGIS, and two each of resolvers, routers and edges as processes, and two trackers if a"
+                    + " fault is for them. The test kills, pauses and disconnects them while clients publish, and"
+                    + " measures how long clients wait."
         },
         footer = {"hereabouts perf chaos --minutes 5", "hereabouts perf chaos --soak"})
 public final class ChaosCommand extends Benchmark {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
             FleetBenchmark.class,
             SessionsBenchmark.class,
             RestartBenchmark.class,
-            SyncBenchmark.class
+            SyncBenchmark.class,
+            RetainedBenchmark.class
         },
         footer = "hereabouts perf e2e publish")
 public final class E2eCommand {}

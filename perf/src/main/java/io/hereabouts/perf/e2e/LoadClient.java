@@ -139,20 +139,21 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
     }
 
     CompletableFuture<LoadClient> publish(String topic, byte[] payload) {
-        return publish(topic, MqttQoS.AT_LEAST_ONCE, MqttProperties.NO_PROPERTIES, payload);
+        return publish(topic, MqttQoS.AT_LEAST_ONCE, /* retain= */ false, MqttProperties.NO_PROPERTIES, payload);
     }
 
     /**
      * Sends a PUBLISH as soon as the Receive Maximum allows. The future completes with the PUBACK, or at QoS 0 when the
      * packet has been written to the socket.
      */
-    CompletableFuture<LoadClient> publish(String topic, MqttQoS qos, MqttProperties properties, byte[] payload) {
+    CompletableFuture<LoadClient> publish(String topic, MqttQoS qos, boolean retain, MqttProperties properties, byte[] payload) {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
         MqttMessageBuilders.PublishBuilder packet = MqttMessageBuilders.publish()
                 .topicName(topic)
                 .qos(qos)
+                .retained(retain)
                 .properties(properties)
                 .payload(Unpooled.wrappedBuffer(payload));
         if (qos == MqttQoS.AT_MOST_ONCE) {

@@ -141,6 +141,15 @@ class BenchmarksIT {
     }
 
     @Test
+    void shouldCompareRetainedMessagesWithOrdinaryOnesAndWithMosquitto() throws Exception {
+        Result result = Benchmarks.run("e2e retained --messages 5000 --warm-up-rounds 0 --rounds 1");
+
+        assertThat(result.figures())
+                .extracting(Measurement::of)
+                .contains("PUBLISH, retained ÷ ordinary", "new subscription ÷ Mosquitto");
+    }
+
+    @Test
     void shouldCompareAnImportAndItsRepetitionWithOgr2ogr() throws Exception {
         Result result = Benchmarks.run("import --rows 50 --workbook-rows 20 --rounds 1");
 
