@@ -53,12 +53,17 @@ public final class TestKeys {
      * Creates a key store with a key and a certificate for this common name. The certificate is valid for localhost.
      */
     public Store make(String commonName) {
+        return make(commonName, Instant.now().plus(Duration.ofDays(1)));
+    }
+
+    /** Does the same as {@link #make(String)}, with a certificate that is valid for the two days before this time. */
+    public Store make(String commonName, Instant end) {
         var name = new X500Name("O=Test,CN=" + commonName);
         var hosts = new GeneralNames(new GeneralName[] {
             new GeneralName(GeneralName.dNSName, "localhost"), new GeneralName(GeneralName.iPAddress, "127.0.0.1")
         });
-        Date from = Date.from(Instant.now().minus(Duration.ofDays(1)));
-        Date until = Date.from(Instant.now().plus(Duration.ofDays(1)));
+        Date from = Date.from(end.minus(Duration.ofDays(2)));
+        Date until = Date.from(end);
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(256);

@@ -16,15 +16,21 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
 
 /** Reads the certificates and the key of the encrypted listeners. Renewed files apply to new connections. */
 final class TlsKeys implements WatchedFile.Format<SslContext> {
 
     private final Listeners.Tls settings;
+
+    /** The end of the validity of the certificate in use. */
+    private volatile Instant validUntil = Instant.MIN;
 
     private TlsKeys(Listeners.Tls settings) {
         this.settings = settings;
@@ -69,10 +75,32 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
                             case Listeners.Store truststore -> trust(truststore);
                         });
             }
-            return builder.build();
+            SslContext context = builder.build();
+            validUntil = requireNoWorse(endOfValidity(keys));
+            return context;
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new InvalidDocumentException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Refuses an expired certificate only in place of a valid one, so that the other listeners can still start. */
+    private Instant requireNoWorse(Instant end) throws InvalidDocumentException {
+        Instant now = Instant.now();
+        if (end.isBefore(now) && validUntil.isAfter(now)) {
+            throw new InvalidDocumentException("has a certificate that expired at " + end);
+        }
+        return end;
+    }
+
+    /** Returns the latest end of the server's own certificates. */
+    private static Instant endOfValidity(KeyManagerFactory keys) {
+        X509KeyManager manager = (X509KeyManager) keys.getKeyManagers()[0];
+        return Stream.of("EC", "EdDSA", "RSA", "RSASSA-PSS")
+                .flatMap(type -> Stream.ofNullable(manager.getServerAliases(type, null)))
+                .flatMap(Stream::of)
+                .map(alias -> manager.getCertificateChain(alias)[0].getNotAfter().toInstant())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
     private static KeyManagerFactory identity(byte[] cert, Listeners.PemPair files)

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,23 @@ class TlsKeysTest {
             Files.delete(key);
             await().until(() -> watched.refusal().isPresent());
             assertThat(watched.refusal().orElseThrow()).startsWith("mqtt.tls.key " + key + " cannot be read");
+        }
+    }
+
+    @Test
+    void shouldNotReplaceAValidCertificateWithAnExpiredOne() throws Exception {
+        Store expired = keys.make("expired", Instant.parse("2020-05-04T00:00:00Z"));
+        Path both = replace("both.pem", TestKeys.pemKey(expired) + certificate(expired));
+        try (var watched = watch(new Listeners.PemPair(both, both, ""), Optional.empty())) {
+            SslContext first = watched.content();
+            replace("both.pem", TestKeys.pemKey(server) + certificate(server));
+            SslContext valid = await().until(watched::content, now -> now != first);
+
+            replace("both.pem", TestKeys.pemKey(expired) + certificate(expired));
+
+            await().until(() -> watched.refusal().isPresent() || watched.content() != valid);
+            assertThat(watched.refusal()).get().asString().contains("expired at 2020-05-04T00:00:00Z");
+            assertThat(watched.content()).isSameAs(valid);
         }
     }
 
