@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
 public final class ConsoleClient {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration GUESS_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** A parser that keeps decimal numbers exactly as written, so that printed payloads do not change. */
@@ -57,15 +58,35 @@ public final class ConsoleClient {
                     + " console.host and console.port")
     private @Nullable String url;
 
+    private @Nullable String urlOfSettings;
     private @Nullable HttpClient http;
 
     public StackSettings settings() throws InvalidSettingsException {
         return options.load();
     }
 
+    /** Returns whether {@code --console} or {@code console.url} gives the address, which is otherwise a guess. */
+    public boolean isNamed() throws InvalidSettingsException {
+        return url != null || options.load().console().url().isPresent();
+    }
+
     /** Returns false if the console's port is unknown, because the settings let the console choose any free port. */
     public boolean hasAddress() throws InputException, InvalidSettingsException {
-        return console().getPort() != 0;
+        return isNamed() || console().getPort() != 0;
+    }
+
+    /**
+     * Sends a POST request for a command that also works without a console, and returns the response whatever its
+     * status. Any program may listen at an address that the user has not {@linkplain #isNamed named}. A request to such
+     * an address therefore has a short timeout, and no credentials unless the user has typed them.
+     *
+     * @throws FailedException if the console does not answer
+     */
+    public HttpResponse<String> attempt(String path, String body, boolean isLoginTyped)
+            throws InputException, InvalidSettingsException, FailedException, InterruptedException {
+        boolean isNamed = isNamed();
+        HttpRequest.Builder request = request("POST", path, body).timeout(isNamed ? TIMEOUT : GUESS_TIMEOUT);
+        return exchange(isNamed || isLoginTyped ? withLogin(request) : request);
     }
 
     /**
@@ -85,18 +106,27 @@ public final class ConsoleClient {
      *
      * @throws FailedException if the console does not answer
      */
-    public HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
+    HttpResponse<String> exchange(String method, String path, String body, Map<String, String> headers)
+            throws InputException, InvalidSettingsException, FailedException, InterruptedException {
+        HttpRequest.Builder request = request(method, path, body).timeout(TIMEOUT);
+        headers.forEach(request::header);
+        return exchange(withLogin(request));
+    }
+
+    private HttpRequest.Builder request(String method, String path, String body)
+            throws InputException, InvalidSettingsException {
+        return HttpRequest.newBuilder(URI.create(console().toString().replaceFirst("/$", "") + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+    }
+
+    private HttpRequest.Builder withLogin(HttpRequest.Builder request) {
+        String authorization = credentials.authorization();
+        return authorization == null ? request : request.header("Authorization", authorization);
+    }
+
+    private HttpResponse<String> exchange(HttpRequest.Builder request)
             throws InputException, InvalidSettingsException, FailedException, InterruptedException {
         URI console = console();
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create(console.toString().replaceFirst("/$", "") + path))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .timeout(TIMEOUT);
-        headers.forEach(request::header);
-        String authorization = credentials.authorization();
-        if (authorization != null) {
-            request.header("Authorization", authorization);
-        }
         if (http == null) {
             http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
@@ -152,15 +182,20 @@ public final class ConsoleClient {
     }
 
     private URI console() throws InputException, InvalidSettingsException {
-        if (url == null) {
-            StackSettings.Console settings = options.load().console();
-            url = settings.url()
-                    .orElseGet(() -> "http://" + ConsoleConfig.reachable(settings.host()) + ":" + settings.port());
-        }
-        if (!url.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w.~/-]*)?")) {
+        String address = url == null ? urlOfSettings() : url;
+        if (!address.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w.~/-]*)?")) {
             throw new InputException(
                     "--console: expected http://HOST:PORT or https://HOST:PORT, and optionally a path");
         }
-        return URI.create(url);
+        return URI.create(address);
+    }
+
+    private String urlOfSettings() throws InvalidSettingsException {
+        if (urlOfSettings == null) {
+            StackSettings.Console settings = options.load().console();
+            urlOfSettings = settings.url()
+                    .orElseGet(() -> "http://" + ConsoleConfig.reachable(settings.host()) + ":" + settings.port());
+        }
+        return urlOfSettings;
     }
 }

@@ -2,6 +2,7 @@ package io.hereabouts.cli.world;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.hereabouts.cli.common.FailedException;
 import io.hereabouts.cli.common.InputException;
 import io.hereabouts.cli.console.ConsoleClient;
@@ -11,7 +12,6 @@ import io.hereabouts.model.entity.EntityId;
 import io.hereabouts.model.entity.EntityProperties;
 import io.hereabouts.model.entity.PhysicalEntity;
 import io.hereabouts.model.neighborhood.NeighborhoodDescriptor;
-import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.http.HttpStatusException;
 import io.hereabouts.runtime.settings.InvalidSettingsException;
 import io.hereabouts.schemas.geometry.GeometryCodec;
@@ -33,49 +33,44 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Lets a running console resolve a descriptor, because the console already has the world model in memory. The request
  * names the Kafka topic of the world model and its last version. A console of another system, or one that lags behind
- * an import, therefore refuses to answer.
+ * an import, therefore refuses to answer. No refusal is final, because the console has limits of its own.
  *
- * @param notes receives the reason why a running console has not been of use
+ * @param isLoginTyped whether the command line has credentials, as opposed to the environment
+ * @param notes receives the reason why a console has not been of use
  */
-record ConsoleResolver(ConsoleClient console, PrintWriter notes) {
+record ConsoleResolver(ConsoleClient console, boolean isLoginTyped, PrintWriter notes) {
 
-    /** Thrown if the console has the right world model, and the descriptor cannot be resolved in it. */
-    static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        RefusedException(String message) {
-            super(message);
-        }
-    }
-
-    /**
-     * Returns the console's whole result, or empty if the caller has to load the world model.
-     *
-     * @param text the descriptor as the user has written it, so that an error names the user's stages
-     */
+    /** Returns the console's whole result, or empty if the caller has to load the world model. */
     Optional<ResolutionReport> resolve(NeighborhoodDescriptor descriptor, String text, EntitiesTopic topic)
-            throws RefusedException, InputException, InvalidSettingsException, InterruptedException {
-        int status;
-        JsonNode answer;
+            throws InputException, InvalidSettingsException, InterruptedException {
+        HttpResponse<String> response;
         try {
             String path = "/api/resolve?properties=true&world=" + topic.id() + ":" + topic.lastVersion();
-            HttpResponse<String> response = console.exchange("POST", path, text, Map.of());
-            status = response.statusCode();
-            answer = JsonMappers.PLAIN.readTree(response.body());
-        } catch (FailedException | JsonProcessingException | KafkaException e) {
-            // No console runs at this address. If Kafka has failed, loading the world model reports that.
-            return Optional.empty();
+            response = console.attempt(path, text, isLoginTyped);
+        } catch (FailedException | KafkaException e) {
+            return notUsableIfNamed(String.valueOf(e.getMessage()));
         }
+        int status = response.statusCode();
+        JsonNode answer = json(response.body());
         if (status == 200 && answer.has("movingReferences")) {
             return report(descriptor, answer);
         }
-        if (status == 422 && answer.path("code").asText().equals(ErrorCode.UNRESOLVABLE.toString())) {
-            throw new RefusedException(answer.path("error").asText());
+        if (!answer.has("code") || !answer.has("error")) {
+            return notUsableIfNamed(response.uri().toString().replaceFirst("\\?.*", "") + " answers with status "
+                    + status + ", but the response is not from a Hereabouts console of this release");
         }
-        return answer.has("code") && answer.has("error")
-                ? notUsable(EdgeOptions.advised(
-                        new HttpStatusException(status, answer.path("error").asText())))
-                : Optional.empty();
+        String reason = EdgeOptions.advised(
+                new HttpStatusException(status, answer.path("error").asText()));
+        // If the descriptor is at fault, the caller is about to report the same error.
+        return status == 422 ? notUsableIfNamed(reason) : notUsable(reason);
+    }
+
+    private static JsonNode json(String body) {
+        try {
+            return JsonMappers.PLAIN.readTree(body);
+        } catch (JsonProcessingException e) {
+            return MissingNode.getInstance();
+        }
     }
 
     private Optional<ResolutionReport> report(NeighborhoodDescriptor descriptor, JsonNode answer) {
@@ -87,7 +82,7 @@ record ConsoleResolver(ConsoleClient console, PrintWriter notes) {
                     .map(ConsoleResolver::entity)
                     .toList();
             if (entities.size() != stage.path("count").asInt()) {
-                return notUsable("the result is too large for one response");
+                return notUsable("its response lacks entities, because the result is large or has just changed");
             }
             entities.forEach(all::upsert);
             stages.add(entities.stream().map(PhysicalEntity::id).toList());
@@ -121,6 +116,10 @@ record ConsoleResolver(ConsoleClient console, PrintWriter notes) {
                         .propertyStream()
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, each -> each.getValue().asText()))));
+    }
+
+    private Optional<ResolutionReport> notUsableIfNamed(String reason) throws InvalidSettingsException {
+        return console.isNamed() ? notUsable(reason) : Optional.empty();
     }
 
     private Optional<ResolutionReport> notUsable(String reason) {

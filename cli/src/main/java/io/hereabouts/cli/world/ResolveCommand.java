@@ -34,6 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -72,9 +73,15 @@ public final class ResolveCommand implements Callable<Integer> {
         NeighborhoodDescriptor descriptor = descriptor(parser, text);
         Wiring wiring = Wiring.of(settings);
         try {
-            if (settings.world().kind() == StackSettings.Kind.MEMORY && console.hasAddress()) {
-                Optional<ResolutionReport> answer = new ConsoleResolver(
-                                console, spec.commandLine().getErr())
+            PrintWriter err = spec.commandLine().getErr();
+            if (settings.world().kind() == StackSettings.Kind.POSTGIS) {
+                if (console.isNamed()) {
+                    err.println("note: the console is not asked, because the world model is in PostGIS");
+                }
+            } else if (console.hasAddress()) {
+                ParseResult typed = spec.commandLine().getParseResult();
+                boolean isLoginTyped = typed.hasMatchedOption('u') || typed.hasMatchedOption('P');
+                Optional<ResolutionReport> answer = new ConsoleResolver(console, isLoginTyped, err)
                         .resolve(descriptor, text, WorldAccess.entitiesTopic(settings, wiring));
                 if (answer.isPresent()) {
                     print(descriptor, answer.get());
@@ -87,7 +94,7 @@ public final class ResolveCommand implements Callable<Integer> {
                 print(descriptor, ResolutionReport.of(descriptor, resolution, world.world()));
                 return 0;
             }
-        } catch (UnresolvableException | ConsoleResolver.RefusedException e) {
+        } catch (UnresolvableException e) {
             throw new InputException(file + ": " + e.getMessage());
         }
     }

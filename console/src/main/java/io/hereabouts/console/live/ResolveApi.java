@@ -65,6 +65,9 @@ public final class ResolveApi {
     private static final int CHECKS = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** The wait for a world version. It is below {@link #TIMEOUT}, because the request holds a share meanwhile. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(3);
+
     private record Resolved(
             long worldVersion, int count, int movingReferences, List<String> warnings, List<ResolvedStage> stages) {}
 
@@ -133,7 +136,7 @@ public final class ResolveApi {
         return describe(descriptor, resolution, withProperties);
     }
 
-    /** Refuses a request that is meant for another system, or for a world version that has not arrived here yet. */
+    /** Refuses a request that is meant for another system, or for a world version that is not completely here. */
     private void requireWorld(String expected) throws WorldUnavailableException, InterruptedException {
         if (expected.isEmpty()) {
             return;
@@ -145,8 +148,17 @@ public final class ResolveApi {
         if (!expected.substring(0, colon).equals(topic.id())) {
             throw new HttpStatusException(409, "world: the console belongs to another system");
         }
-        if (world.version() < Long.parseLong(expected.substring(colon + 1))) {
-            throw new HttpStatusException(409, "world: the console has not read this world version yet");
+        long version = Long.parseLong(expected.substring(colon + 1));
+        long deadline = System.nanoTime() + CATCH_UP.toNanos();
+        for (long current = world.version(); current < version; current = world.version()) {
+            Duration left = Duration.ofNanos(deadline - System.nanoTime());
+            if (!left.isPositive()) {
+                throw new HttpStatusException(409, "world: the console has not read this world version yet");
+            }
+            var _ = world.awaitChanges(current, left);
+        }
+        if (world.hasSkippedEntities()) {
+            throw new HttpStatusException(409, "world: the console has skipped entities that it cannot read");
         }
     }
 

@@ -103,6 +103,11 @@ public interface WorldModel extends AutoCloseable {
      */
     long apply(ChangeSet changes) throws WorldUnavailableException;
 
+    /** Returns whether an entity may be missing or outdated, because this process could not read one of its records. */
+    default boolean hasSkippedEntities() {
+        return false;
+    }
+
     /** Returns whether the entities are in this process's memory, so that reading them neither waits nor fails. */
     default boolean isInMemory() {
         return false;

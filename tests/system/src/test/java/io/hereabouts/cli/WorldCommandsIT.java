@@ -1,29 +1,54 @@
 package io.hereabouts.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.hereabouts.cli.launcher.EmbeddedStack;
+import io.hereabouts.cli.launcher.Wiring;
 import io.hereabouts.cli.launcher.WorldSource;
 import io.hereabouts.console.Console;
+import io.hereabouts.console.config.ConsoleConfig;
+import io.hereabouts.history.HistoryDatabase;
+import io.hereabouts.history.HistoryQueries;
+import io.hereabouts.runtime.http.ErrorCode;
 import io.hereabouts.runtime.settings.Settings;
 import io.hereabouts.runtime.settings.StackSettings;
+import io.hereabouts.schemas.kafka.ChangeSetHeader;
+import io.hereabouts.schemas.record.SchemaIds;
+import io.hereabouts.security.HttpAuthenticator;
+import io.hereabouts.testkit.process.Ports;
 import io.hereabouts.world.WorldChange;
+import io.hereabouts.world.WorldModel;
 import io.hereabouts.world.feed.EntitiesTopic;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Runs the commands that import, change and query the world model in sequence, as a user would. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -413,12 +439,13 @@ class WorldCommandsIT {
                     List.of(town, "--json"),
                     List.of(town, "--geojson"),
                     List.of("moving.json"),
-                    List.of("typo.json"),
-                    List.of("unknown.json"))) {
+                    List.of("typo.json"))) {
                 String[] options = arguments.stream().skip(1).toArray(String[]::new);
                 assertThat(resolve(address, arguments.getFirst(), options))
                         .isEqualTo(resolve(NO_CONSOLE, arguments.getFirst(), options));
             }
+            String guessed = "--set=console.port=" + console.port();
+            assertThat(resolve(guessed, "unknown.json")).isEqualTo(resolve(NO_CONSOLE, "unknown.json"));
             // The limit applies only where the command resolves by itself, so this result comes from the console.
             String limit = "--set=neighborhood.max-entities=1";
             assertThat(resolve(address, town, limit).out()).contains("parking/1", "parking/2");
@@ -442,6 +469,170 @@ class WorldCommandsIT {
 
         assertThat(kafka("world", "export", "--category", "raised").json().findValuesAsText("id"))
                 .containsExactly("flag/1");
+    }
+
+    @Test
+    @Order(63)
+    void shouldSendCredentialsOfTheEnvironmentOnlyToANamedConsole() throws Exception {
+        try (StubConsole stub = new StubConsole(401, "{\"code\": \"unauthorized\", \"error\": \"log in\"}")) {
+            String guessed = "--set=console.port=" + stub.port();
+            assertThat(resolveWithLoginInEnvironment(guessed)).contains("  d1", "log in; give -u and -P");
+            resolveWithLoginInEnvironment(guessed, "-u", "bob");
+            resolveWithLoginInEnvironment(guessed, "-P", "token");
+            resolveWithLoginInEnvironment("--console=" + stub.url());
+            resolveWithLoginInEnvironment("--set=console.url=" + stub.url());
+
+            assertThat(stub.authorizations)
+                    .containsExactly(
+                            "none",
+                            HttpAuthenticator.basic("bob", "secret"),
+                            HttpAuthenticator.basic("ann", "token"),
+                            HttpAuthenticator.basic("ann", "secret"),
+                            HttpAuthenticator.basic("ann", "secret"));
+        }
+    }
+
+    /** Returns all output. A JVM cannot change its environment, so the login comes from other default values. */
+    private String resolveWithLoginInEnvironment(String... options) {
+        Map<String, String> defaults = Map.of("--username", "ann", "--pw", "secret");
+        String[] args = Stream.concat(
+                        Stream.of("resolve", path("near.json"), "--kafka=" + stack.kafkaServers()), Stream.of(options))
+                .toArray(String[]::new);
+        StringWriter output = new StringWriter();
+        int code = Hereabouts.commandLineFor(args)
+                .setDefaultValueProvider(arg -> arg instanceof OptionSpec each ? defaults.get(each.longestName()) : null)
+                .setOut(new PrintWriter(output, true))
+                .setErr(new PrintWriter(output, true))
+                .execute(args);
+        assertThat(code).as(output.toString()).isZero();
+        return output.toString();
+    }
+
+    @Test
+    @Order(63)
+    void shouldResolveWhatExceedsOnlyTheLimitsOfTheConsole() throws Exception {
+        String refusal = "{\"code\": \"" + ErrorCode.UNRESOLVABLE + "\", \"error\": \"it takes too long\"}";
+        try (StubConsole stub = new StubConsole(422, refusal)) {
+            CommandResult result = resolve("--console=" + stub.url(), "near.json");
+
+            assertThat(result.code()).as(result.err()).isZero();
+            assertThat(result.out()).contains("  d1");
+            assertThat(result.err()).contains("note: ", "it takes too long");
+        }
+    }
+
+    @Test
+    @Order(63)
+    void shouldSayWhyANamedConsoleIsNotUsed() throws Exception {
+        for (String body : List.of("<html>", "{}")) {
+            try (StubConsole stub = new StubConsole(200, body)) {
+                for (String option : List.of("--console=", "--set=console.url=")) {
+                    CommandResult result = resolve(option + stub.url(), "near.json");
+                    assertThat(result.out()).contains("  d1");
+                    assertThat(result.err()).contains("note: ", stub.url(), "not from a Hereabouts console");
+                }
+                assertThat(resolve("--set=console.port=" + stub.port(), "near.json")
+                                .err())
+                        .isEmpty();
+            }
+        }
+        assertThat(resolve("--console=http://127.0.0.1:" + Ports.free(), "near.json")
+                        .err())
+                .contains("note: ", "cannot connect to the console");
+    }
+
+    @Test
+    @Order(63)
+    void shouldLetTheConsoleWaitForTheLastVersion(@TempDir Path history) throws Exception {
+        Wiring wiring = stack.wiring();
+        try (WorldSource source = WorldSource.open(wiring.settings(), wiring, Duration.ofSeconds(60));
+                HistoryDatabase database = HistoryDatabase.embedded(history);
+                Console console = Console.launch(
+                        ConsoleConfig.of(wiring.settings(), wiring.kafka(), wiring.topics(), Map.of()),
+                        lagging(source.world()),
+                        changes -> {},
+                        new HistoryQueries(database),
+                        new SimpleMeterRegistry())) {
+            assertThat(resolve("--console=http://127.0.0.1:" + console.port(), "near.json"))
+                    .isEqualTo(resolve(NO_CONSOLE, "near.json"));
+        }
+    }
+
+    /** Returns a world model that has the version 0 for each thread until that thread waits for changes. */
+    private static WorldModel lagging(WorldModel world) {
+        Set<Thread> waited = ConcurrentHashMap.newKeySet();
+        return (WorldModel) Proxy.newProxyInstance(
+                WorldModel.class.getClassLoader(), new Class<?>[] {WorldModel.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("awaitChanges")) {
+                        waited.add(Thread.currentThread());
+                    }
+                    if (method.getName().equals("version") && !waited.contains(Thread.currentThread())) {
+                        return 0L;
+                    }
+                    try {
+                        return method.invoke(world, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    /** Runs last, because no command can read the world model afterward. */
+    @Test
+    @Order(80)
+    void shouldNotUseAConsoleThatHasSkippedAnEntity() throws Exception {
+        Wiring wiring = stack.wiring();
+        byte[] unknownSchema = ByteBuffer.allocate(5)
+                .put((byte) 0)
+                .putInt(SchemaIds.BASE + 9_137)
+                .array();
+        var record = new ProducerRecord<>(wiring.topics().entities(), "later/1".getBytes(UTF_8), unknownSchema);
+        new ChangeSetHeader(new EntitiesTopic(wiring.kafka(), wiring.topics()).lastVersion() + 1, 1)
+                .addTo(record.headers());
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", stack.kafkaServers()),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            producer.send(record).get();
+        }
+        try (Console console = stack.startConsole(new SimpleMeterRegistry())) {
+            Files.writeString(directory.resolve("all.json"), "{\"stages\": [{\"categories\": [\"zone\"]}]}");
+
+            CommandResult result = resolve("--console=http://127.0.0.1:" + console.port(), "all.json");
+
+            assertThat(result.err()).contains("loading the world model", "has skipped entities that it cannot read");
+        }
+    }
+
+    /** A server that gives the same response to each request, and records the logins. */
+    private static final class StubConsole implements AutoCloseable {
+        final List<String> authorizations = new CopyOnWriteArrayList<>();
+        private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+        StubConsole(int status, String body) throws IOException {
+            server.createContext("/", exchange -> {
+                try (exchange) {
+                    exchange.getRequestBody().readAllBytes();
+                    authorizations.add(Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "none"));
+                    exchange.sendResponseHeaders(status, 0);
+                    exchange.getResponseBody().write(body.getBytes(UTF_8));
+                }
+            });
+            server.start();
+        }
+
+        int port() {
+            return server.getAddress().getPort();
+        }
+
+        String url() {
+            return "http://127.0.0.1:" + port();
+        }
+
+        @Override
+        public void close() {
+            server.stop(0);
+        }
     }
 
     private int statusOfResolve(Console console, String world) throws Exception {

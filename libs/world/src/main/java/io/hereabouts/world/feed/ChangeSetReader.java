@@ -41,6 +41,7 @@ final class ChangeSetReader implements AutoCloseable {
     private final TopicReader written;
 
     private long skipped;
+    private boolean hasSkippedEntities;
     private ChangeSetAssembler assembler = new ChangeSetAssembler();
     private @Nullable Barrier barrier;
 
@@ -96,6 +97,11 @@ final class ChangeSetReader implements AutoCloseable {
     /** Returns whether records have been read whose change set has not been passed on yet. */
     boolean isBuffering() {
         return assembler.last() != 0;
+    }
+
+    /** Returns whether a record of a change set has been unreadable, for example because its schema is unknown. */
+    boolean hasSkippedEntities() {
+        return hasSkippedEntities;
     }
 
     Map<TopicPartition, Long> committedEnds() {
@@ -157,6 +163,7 @@ final class ChangeSetReader implements AutoCloseable {
         } catch (UndecodableException | IllegalArgumentException e) {
             if (header != null) {
                 target.accept(header, changes -> {});
+                hasSkippedEntities = true;
             }
             if (skipped++ == 0) {
                 LOG.warn(

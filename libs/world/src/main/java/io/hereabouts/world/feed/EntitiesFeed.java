@@ -169,12 +169,20 @@ public final class EntitiesFeed implements AutoCloseable, HealthCheck {
             if (loadedOrStopped.getCount() > 0) {
                 ChangeSet.Builder all = ChangeSet.builderForEmptyWorld();
                 long version = changeSets.load(change -> change.accept(all));
-                world.apply(all.build(), version);
+                apply(all.build(), version);
                 loadedOrStopped.countDown();
             } else {
-                changeSets.follow(next -> world.apply(next.changes(), next.version()));
+                changeSets.follow(next -> apply(next.changes(), next.version()));
             }
             reportProgress();
+        }
+
+        private void apply(ChangeSet changes, long version) {
+            // This comes first, so that nobody sees the version and takes it for complete.
+            if (changeSets.hasSkippedEntities()) {
+                world.noteSkippedEntity();
+            }
+            world.apply(changes, version);
         }
 
         @Override

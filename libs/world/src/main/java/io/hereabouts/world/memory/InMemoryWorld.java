@@ -39,6 +39,7 @@ public final class InMemoryWorld implements WorldModel {
     private final LongSupplier nanoTime;
     private final ChangeHistory history = new ChangeHistory(HISTORY_SIZE);
     private volatile Snapshot newest = Snapshot.EMPTY;
+    private volatile boolean hasSkippedEntities;
 
     public InMemoryWorld(ResolutionLimits limits) {
         this(limits, System::nanoTime);
@@ -154,6 +155,16 @@ public final class InMemoryWorld implements WorldModel {
             }
         }
         return touched;
+    }
+
+    /** Makes {@link #hasSkippedEntities} true from now on. */
+    public void noteSkippedEntity() {
+        hasSkippedEntities = true;
+    }
+
+    @Override
+    public boolean hasSkippedEntities() {
+        return hasSkippedEntities;
     }
 
     @Override
