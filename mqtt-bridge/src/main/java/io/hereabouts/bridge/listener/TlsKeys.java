@@ -98,7 +98,8 @@ final class TlsKeys implements WatchedFile.Format<SslContext> {
         return Stream.of("EC", "EdDSA", "RSA", "RSASSA-PSS")
                 .flatMap(type -> Stream.ofNullable(manager.getServerAliases(type, null)))
                 .flatMap(Stream::of)
-                .map(alias -> manager.getCertificateChain(alias)[0].getNotAfter().toInstant())
+                .map(alias ->
+                        manager.getCertificateChain(alias)[0].getNotAfter().toInstant())
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
     }

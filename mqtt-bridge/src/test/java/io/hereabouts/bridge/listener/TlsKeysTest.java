@@ -84,11 +84,12 @@ class TlsKeysTest {
         try (var watched = watch(new Listeners.PemPair(both, both, ""), Optional.empty())) {
             SslContext first = watched.content();
             replace("both.pem", TestKeys.pemKey(server) + certificate(server));
-            SslContext valid = await().until(watched::content, now -> now != first);
+            SslContext valid = await().until(watched::content, now -> !now.equals(first));
 
             replace("both.pem", TestKeys.pemKey(expired) + certificate(expired));
 
-            await().until(() -> watched.refusal().isPresent() || watched.content() != valid);
+            await().until(() ->
+                    watched.refusal().isPresent() || !watched.content().equals(valid));
             assertThat(watched.refusal()).get().asString().contains("expired at 2020-05-04T00:00:00Z");
             assertThat(watched.content()).isSameAs(valid);
         }

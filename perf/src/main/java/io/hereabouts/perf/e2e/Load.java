@@ -322,7 +322,12 @@ final class Load implements AutoCloseable {
                 byte[] payload = new PayloadHeader(round.number(), n, due.applyAsLong(n)).payload(plan.payload());
                 var _ = publisher
                         .client()
-                        .publish(publisher.topic(), MqttQoS.valueOf(plan.qos()), /* retain= */ false, publisher.properties(), payload)
+                        .publish(
+                                publisher.topic(),
+                                MqttQoS.valueOf(plan.qos()),
+                                /* retain= */ false,
+                                publisher.properties(),
+                                payload)
                         .thenRun(round::acknowledge);
             }
         });

@@ -146,7 +146,8 @@ final class LoadClient extends SimpleChannelInboundHandler<MqttMessage> {
      * Sends a PUBLISH as soon as the Receive Maximum allows. The future completes with the PUBACK, or at QoS 0 when the
      * packet has been written to the socket.
      */
-    CompletableFuture<LoadClient> publish(String topic, MqttQoS qos, boolean retain, MqttProperties properties, byte[] payload) {
+    CompletableFuture<LoadClient> publish(
+            String topic, MqttQoS qos, boolean retain, MqttProperties properties, byte[] payload) {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }

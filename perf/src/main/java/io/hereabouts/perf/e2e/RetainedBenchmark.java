@@ -120,7 +120,8 @@ final class RetainedBenchmark extends Benchmark {
         private LoadClient subscribe(String id) throws MeasurementException, InterruptedException {
             received.set(0);
             LoadClient client = new LoadClient(loop, null, _ -> received.incrementAndGet());
-            var address = new InetSocketAddress(broker.address().host(), broker.address().port());
+            var address = new InetSocketAddress(
+                    broker.address().host(), broker.address().port());
             return run(() -> client.connect(address, null, LoadClient.connectPacket(id, broker.login(), 0))
                     .thenCompose(_ -> client.subscribe("sensors/#")));
         }

@@ -500,7 +500,8 @@ class WorldCommandsIT {
                 .toArray(String[]::new);
         StringWriter output = new StringWriter();
         int code = Hereabouts.commandLineFor(args)
-                .setDefaultValueProvider(arg -> arg instanceof OptionSpec each ? defaults.get(each.longestName()) : null)
+                .setDefaultValueProvider(
+                        arg -> arg instanceof OptionSpec each ? defaults.get(each.longestName()) : null)
                 .setOut(new PrintWriter(output, true))
                 .setErr(new PrintWriter(output, true))
                 .execute(args);
@@ -607,13 +608,15 @@ class WorldCommandsIT {
     /** A server that gives the same response to each request, and records the logins. */
     private static final class StubConsole implements AutoCloseable {
         final List<String> authorizations = new CopyOnWriteArrayList<>();
-        private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        private final HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
         StubConsole(int status, String body) throws IOException {
             server.createContext("/", exchange -> {
                 try (exchange) {
                     exchange.getRequestBody().readAllBytes();
-                    authorizations.add(Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "none"));
+                    authorizations.add(
+                            Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "none"));
                     exchange.sendResponseHeaders(status, 0);
                     exchange.getResponseBody().write(body.getBytes(UTF_8));
                 }
