@@ -91,7 +91,10 @@ final class DelayProbe implements AutoCloseable {
                             .serverPort(ports.get((last + 1) % ports.size()))
                             .applyTransportConfig();
                 }));
-        return clients.add(MqttClients.connect(options, RoamingClients.PERSISTENT_SESSION));
+        // Clean Start would drop the late messages of the previous step, and the test would count those drops.
+        return clients.add(MqttClients.connect(
+                options,
+                RoamingClients.PERSISTENT_SESSION.extend().cleanStart(false).build()));
     }
 
     private void repeat(Runnable request) {
