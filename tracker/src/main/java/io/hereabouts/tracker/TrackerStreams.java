@@ -8,6 +8,7 @@ import io.hereabouts.runtime.ops.StallDetector;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.tracker.entity.EntityQuota;
 import io.hereabouts.tracker.rules.ResolvedRules;
+import io.hereabouts.tracker.store.AbandonedTransactions;
 import io.hereabouts.tracker.store.DamagedStores;
 import io.hereabouts.tracker.time.HeartbeatClock;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ final class TrackerStreams implements HealthCheck, AutoCloseable {
             clock.close();
             throw e;
         }
+        streams.setStateListener(new AbandonedTransactions(config.kafka(), topics.trackerGroup()));
         streams.setUncaughtExceptionHandler(cause -> {
             failure = cause;
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;

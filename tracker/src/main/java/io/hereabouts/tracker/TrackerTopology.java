@@ -86,6 +86,8 @@ final class TrackerTopology {
     static Properties settings(TrackerConfig config, TopicCatalogue topics) {
         Properties s = new Properties();
         s.putAll(config.kafka().common());
+        // Only the default client id contains the process id, by which AbandonedTransactions recognizes a member.
+        s.remove(StreamsConfig.CLIENT_ID_CONFIG);
         s.put(StreamsConfig.APPLICATION_ID_CONFIG, topics.trackerGroup());
         s.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         s.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.threads());

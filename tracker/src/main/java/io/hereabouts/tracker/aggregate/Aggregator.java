@@ -8,6 +8,7 @@ import io.hereabouts.runtime.ops.PrivateFiles;
 import io.hereabouts.schemas.kafka.TopicCatalogue;
 import io.hereabouts.schemas.kafka.TopicCatalogue.TopicSpec;
 import io.hereabouts.schemas.mqtt.UserPropertyNames;
+import io.hereabouts.tracker.store.AbandonedTransactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -132,6 +133,7 @@ public final class Aggregator implements HealthCheck, AutoCloseable {
         // They are restored at each start, so that neither a damaged file nor a truncated Kafka topic needs care.
         streams.cleanUp();
         PrivateFiles.restrict(Path.of(settings.getProperty(StreamsConfig.STATE_DIR_CONFIG)));
+        streams.setStateListener(new AbandonedTransactions(kafka, topics.aggregatorGroup()));
         streams.setUncaughtExceptionHandler(cause -> {
             onFailure(cause);
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;

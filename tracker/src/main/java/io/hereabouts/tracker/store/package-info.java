@@ -1,4 +1,7 @@
-/** Checks the files of the state stores, and limits their memory. Start reading at {@code LocalState}. */
+/**
+ * Checks the files of the state stores, limits their memory, and ends the transactions that a crash has left open.
+ * Start reading at {@code LocalState}.
+ */
 @NullMarked
 package io.hereabouts.tracker.store;
 
