@@ -107,10 +107,14 @@ final class PacedClientSupplier implements KafkaClientSupplier {
 
         /**
          * Returns whether the stream thread has nothing to do. It is not idle while Kafka Streams has paused partitions
-         * to restore their task, because a long poll would delay the start of that task.
+         * to restore their task, because a long poll would delay the start of that task. Nor is it idle while it waits
+         * for its first partitions, because a poll does not end with a rebalance, and the other trackers cannot commit
+         * until this thread has joined the next one.
          */
         private boolean isIdle() {
-            return commitsOfThread.get().isIdle(System.currentTimeMillis()) && paused().isEmpty();
+            return commitsOfThread.get().isIdle(System.currentTimeMillis())
+                    && paused().isEmpty()
+                    && !assignment().isEmpty();
         }
     }
 }

@@ -12,10 +12,27 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PacedClientSupplierIT {
 
     private static final int RECORDS = 200;
+
+    /** With long polls, this test would take more than eight minutes instead of a second. */
+    @Test
+    @Timeout(60)
+    void shouldNotLengthenThePollsOfAMemberThatWaitsForPartitions() {
+        try (TestKafka shared = TestKafka.shared()) {
+            KafkaConnection kafka = KafkaConnection.to(shared.bootstrapServers());
+            var supplier = new PacedClientSupplier(ThreadLocal.withInitial(Commits::new));
+            try (var consumer = supplier.getConsumer(kafka.groupConsumer("tracker", shared.prefix() + "tracker"))) {
+                consumer.subscribe(List.of(shared.prefix() + "missing"));
+                for (int poll = 0; poll < 1_000; poll++) {
+                    assertThat(consumer.poll(Duration.ofMillis(1))).isEmpty();
+                }
+            }
+        }
+    }
 
     /** The limit follows from the elapsed time, so a slow machine cannot fail this test. */
     @Test
