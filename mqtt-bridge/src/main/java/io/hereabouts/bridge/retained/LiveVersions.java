@@ -98,15 +98,24 @@ public final class LiveVersions implements DeliveryInterceptor {
 
     /**
      * Returns false for an outdated message that depends on the subscriber's place. The subscriber may have been
-     * elsewhere when the message was replaced or cleared, and would then keep it for good.
+     * elsewhere when the message was replaced or cleared, and would then keep it for good. Also returns false if a
+     * move has sent a later version, which can have a geofence although this version has none.
      */
     boolean isCurrentFor(Subscription subscription, RetainedMessage message) {
-        return !Move.canSend(subscription, message.hasGeofence()) || isNewest(message);
+        return (!Move.canSend(subscription, message.hasGeofence()) || isNewest(message))
+                && !hasGivenNewer(subscription, message);
     }
 
     /** Returns whether the subscription is known to have been given this version of the message, or a later one. */
     boolean hasGiven(Subscription subscription, RetainedMessage message) {
         return copies.atLeast(subscription, message.key(), message.position()).isPresent();
+    }
+
+    /** Returns whether the subscription is known to have been given a later version of the message. */
+    boolean hasGivenNewer(Subscription subscription, RetainedMessage message) {
+        return copies.atLeast(subscription, message.key(), message.position())
+                .filter(given -> message.position().isBefore(given.position()))
+                .isPresent();
     }
 
     /** Returns whether a newer version of the message, or its clearing, has recently been delivered live. */
@@ -121,9 +130,7 @@ public final class LiveVersions implements DeliveryInterceptor {
     /** Returns false only if the subscription has certainly been given no later version of the message. */
     boolean mayHaveSentNewer(Subscription subscription, RetainedMessage message) {
         SourcePosition position = message.position();
-        return copies.atLeast(subscription, message.key(), position)
-                        .filter(given -> position.isBefore(given.position()))
-                        .isPresent()
+        return hasGivenNewer(subscription, message)
                 || lastDelivery(message.key())
                         .filter(last -> !last.clears())
                         .filter(last -> !last.position().equals(position)

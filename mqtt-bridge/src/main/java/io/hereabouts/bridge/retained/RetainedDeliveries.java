@@ -329,7 +329,8 @@ final class RetainedDeliveries implements DeliveryInterceptor {
     private void offerIfMissed(Retained retained, Set<Subscription> to) {
         to.removeIf(subscription -> {
             Start start = startOf(subscription);
-            if (start.request != null && start.request.gap != null && versions.hasGiven(subscription, retained)) {
+            boolean hasGap = start.request != null && start.request.gap != null;
+            if (hasGap ? versions.hasGiven(subscription, retained) : versions.hasGivenNewer(subscription, retained)) {
                 return true;
             }
             var last = live.last(retained.key(), subscription.neighborhood().handle(), start.liveCount);

@@ -29,6 +29,7 @@ import io.hereabouts.schemas.avro.LonLat;
 import io.hereabouts.schemas.avro.Publication;
 import io.hereabouts.schemas.kafka.RetainedKey;
 import io.hereabouts.schemas.kafka.SourcePosition;
+import io.hereabouts.schemas.mqtt.DropReason;
 import io.hereabouts.schemas.mqtt.NewPlace;
 import io.hereabouts.schemas.mqtt.ReasonCode;
 import io.hereabouts.schemas.record.UndecodableException;
@@ -82,6 +83,7 @@ class RetainedSimulationTest {
 
     /** A session as it is stored in Kafka. */
     private record Stored(
+            EdgeId edge,
             StoredOutbox outbox,
             boolean isSubscribed,
             @Nullable Location location,
@@ -104,8 +106,10 @@ class RetainedSimulationTest {
     private long stalledAt;
 
     static LongStream seeds() {
-        return LongStream.range(
+        LongStream selected = LongStream.range(
                 Long.getLong("hereabouts.retained.first", 0), Long.getLong("hereabouts.retained.seeds", 100));
+        // With these two, a move sends a new version while a SUBSCRIBE still has to send the version before it.
+        return LongStream.concat(selected, LongStream.of(5495, 7263)).distinct();
     }
 
     @ParameterizedTest
@@ -394,6 +398,9 @@ class RetainedSimulationTest {
         /** The versions at whose places the client has been, which must arrive under the same conditions. */
         private final Set<Version> owedByMoves = new HashSet<>();
 
+        /** The versions whose search a change of edges may have lost, while the client remains in their areas. */
+        private final Set<Version> unsearched = new HashSet<>();
+
         /** The versions that every edge had at the last check. */
         private final Set<Version> settled = new HashSet<>();
 
@@ -407,7 +414,12 @@ class RetainedSimulationTest {
         private SimulatedRun edge;
         private Outbox outbox;
         private Stored stored;
+
+        /** For how long its edge has served the {@link #stored} session; null until it releases it or crashes. */
+        private @Nullable Long servedMillis;
+
         private @Nullable Location location;
+        private long movedAt;
         private boolean isSubscribing;
         private long resubscribedAt;
 
@@ -438,7 +450,7 @@ class RetainedSimulationTest {
                     new Subscription.Options(1, false, false, 0, null));
             edge.clients.add(id, null, null);
             this.outbox = edge.dispatcher.open(id);
-            this.stored = new Stored(edge.dispatcher.encode(outbox, true, true), false, null, cluster.now);
+            this.stored = new Stored(edge.id, edge.dispatcher.encode(outbox, true, true), false, null, cluster.now);
             clients.add(this);
             connect();
         }
@@ -475,7 +487,9 @@ class RetainedSimulationTest {
 
         /** @param isPrompt whether a later checkpoint of the edge supersedes the cursor's offset */
         void store(boolean isPrompt) {
+            servedMillis = null;
             stored = new Stored(
+                    edge.id,
                     edge.dispatcher.encode(outbox, !isPrompt, !isPrompt),
                     isSubscribed(),
                     edge.subscriptions.table().locations().of(id),
@@ -531,13 +545,16 @@ class RetainedSimulationTest {
 
         private void reportLocation(Location to) {
             location = to;
+            movedAt = cluster.now;
             lastActive = this;
             visited.add(to);
             receivedHere.clear();
             cluster.trace(id + " moves to " + to);
+            unsearched.removeIf(each -> !matches(each, to));
             if (isSubscribed()) {
                 reference.acknowledged().stream()
                         .filter(each -> matches(each, to) && settled.contains(each) && !everReceived.contains(each))
+                        .filter(each -> !unsearched.contains(each))
                         .forEach(owedByMoves::add);
             }
             SubscriptionTable table = edge.subscriptions.table();
@@ -567,9 +584,9 @@ class RetainedSimulationTest {
             }
             acknowledge();
             store();
+            servedMillis = 0L;
             if (edge.retained.moves.hasUnsearchedMoves(id)) {
-                // The next edge searches only the place at which the client stays; see docs/limitations.md.
-                owedByMoves.clear();
+                loseSearches();
             }
             if (isSubscribed()) {
                 edge.subscriptions.acquire(subscription, cluster.now);
@@ -588,12 +605,19 @@ class RetainedSimulationTest {
             restoreAt(at);
             at.retained.recovery.recovered(id);
             Optional.ofNullable(location).ifPresent(this::reportLocation);
-            // The crash may have lost the search for this place, which the edge repeats only if the client stays.
+            loseSearches();
+        }
+
+        /**
+         * The next edge searches only the place at which the client stays; see docs/limitations.md. A move within the
+         * area of a message does not find that message.
+         */
+        private void loseSearches() {
+            owedByMoves.stream().filter(each -> matches(each, location)).forEach(unsearched::add);
             owedByMoves.clear();
         }
 
         private void restoreAt(SimulatedRun at) throws UndecodableException {
-            EdgeId previous = edge.id;
             edge = at;
             isRestored = true;
             cluster.trace(id + " is restored at " + at.id);
@@ -604,8 +628,11 @@ class RetainedSimulationTest {
             if (stored.isSubscribed()) {
                 at.subscriptions.restore(subscription, cluster.now);
             }
-            outbox = at.dispatcher.decode(id, stored.outbox(), checkpoints.get(previous));
-            outbox.wasServedFor(checkpointTimes.getOrDefault(previous, 0L) - stored.at());
+            outbox = at.dispatcher.decode(id, stored.outbox(), checkpoints.get(stored.edge()));
+            if (servedMillis == null) {
+                servedMillis = checkpointTimes.getOrDefault(stored.edge(), 0L) - stored.at();
+            }
+            outbox.wasServedFor(servedMillis);
             at.dispatcher.resume(outbox);
             at.retained.senders.restore(id);
             at.retained.recovery.restored(id);
@@ -711,11 +738,23 @@ class RetainedSimulationTest {
                     && receivedHere.contains(got.key())
                     && matches(got, location)
                     && !got.equals(last)
+                    && !hasLeftQueuedSuccessor(got)
                     // A version that expires on its way to the client ends nothing.
                     && reference.laterThan(got).stream()
                             .noneMatch(each -> matches(each, location)
                                     && each.message().publication().getMessageExpiryInterval() != null)
                     && (got.message().geofence() != null || (last.clears() && kind == Kind.NEIGHBORHOOD));
+        }
+
+        /** Returns whether the last move has made the edge drop a later version; see docs/limitations.md. */
+        private boolean hasLeftQueuedSuccessor(Version got) {
+            return edge.outboxes
+                            .lastDrop(id)
+                            .filter(drop -> drop.reason() == DropReason.OUTSIDE_GEOFENCE && drop.at() >= movedAt)
+                            .isPresent()
+                    && reference.laterThan(got).stream()
+                            .filter(each -> !each.clears() && !matches(each, location))
+                            .anyMatch(each -> visited.stream().anyMatch(at -> matches(each, at) && matches(got, at)));
         }
 
         /** Compares what the client has with the reference. MQTT does not order the messages of two publishers. */
@@ -755,6 +794,7 @@ class RetainedSimulationTest {
                     .noneMatch(each -> reference.retains(each, cluster.now));
             owedBySubscribe.clear();
             owedByMoves.clear();
+            unsearched.clear();
             settled.addAll(reference.acknowledged());
             isRestored = false;
             hasStalled = false;
